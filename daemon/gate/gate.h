@@ -33,7 +33,8 @@
 enum status gate_apply(struct node *node, const struct write_op *op, const char *who,
                        struct write_result *out_result);
 /* Write a record of any type again after a recovery, exactly as given.  Its values must not
- * point into the store's map.  The sequence number is 0 if the gate refuses the record. */
+ * point into the store's map.  change->seq is that of the change whose tier hq is missing, or
+ * else 0.  *out_seq is 0 if the gate refuses the record. */
 enum status gate_reissue(struct node *node, const struct change *change,
                          uint64_t *out_seq) MUST_CHECK;
 

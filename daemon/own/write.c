@@ -26,6 +26,7 @@
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
 
+#include <endian.h>
 #include <sodium.h>
 #include <string.h>
 
@@ -80,6 +81,13 @@ static const struct slice *old_member(const struct write_scratch *scratch)
     return whole ? scratch->old : NULL;
 }
 
+bool write_is_stand_in(const uint8_t salt[SALT_SIZE], uint64_t seq)
+{
+    const uint32_t mark = htobe32((uint32_t)seq);
+
+    return memcmp(salt, &mark, sizeof mark) == 0;
+}
+
 static enum status put_row(struct node *node, struct change *change)
 {
     struct own_batch *batch = node->batch;
@@ -87,12 +95,15 @@ static enum status put_row(struct node *node, struct change *change)
     const uint32_t generation = own->stored.tier[TIER_FEDERATION].generation;
     struct census_delta deltas[CENSUS_DELTAS_MAX];
     size_t count = 0;
+    const uint32_t mark = htobe32((uint32_t)change->seq);
     enum status status;
 
     change->seq = ++batch->seq;
     change->tiers = TIERS_BOTH;
     if (!BUG(NO_SALT))
         draw_random(batch, change->salt, SALT_SIZE);
+    if (change->type == RECORD_MEMBER && mark != 0)
+        memcpy(change->salt, &mark, sizeof mark);
     digest_change(batch, &batch->scratch, change);
     if (change->type == RECORD_MEMBER)
         count = census_deltas(batch->scratch.exists ? batch->scratch.old[TIER_FEDERATION]

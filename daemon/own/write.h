@@ -87,6 +87,8 @@ bool write_is_over_quota(const struct node *node, bool new_member, struct write_
 enum status write_roster(struct node *node, const struct roster_entry *entry) MUST_CHECK;
 /* Write a roster entry, sign it at once and put it into effect for the rest of the turn. */
 enum status write_entry(struct node *node, const struct roster_entry *entry) MUST_CHECK;
+/* R21.25: check whether a member was written in place of change `seq`, without its tier hq. */
+bool write_is_stand_in(const uint8_t salt[SALT_SIZE], uint64_t seq);
 /* Do the work of gate_reissue() for a record that is not a member. */
 enum status write_again(struct node *node, const struct change *change,
                         uint64_t *out_seq) MUST_CHECK;

@@ -246,14 +246,22 @@ static void set_fetching(struct node *node)
     struct replica_tier *federation = &own->tier[TIER_FEDERATION];
     const bool asking = node->signing->phase == EPOCH_ASKING;
     const bool was = own->feed.recovering;
+    const struct feed_mark *mine = feeds_own_mark(node);
+    const struct feed_term term = signing_term(node);
+    /* A copy has taken over.  Its changes must not overwrite values of tier hq that only this
+     * directory has, so the state is offered or retained. */
+    const bool superseded = !node->self->is_hq && mine->seq != 0 &&
+                            (asking ? term.epoch > mine->epoch && mine->seq >= term.closed_seq
+                                    : node->signing->proven_epoch > mine->epoch);
 
     node->signing->recovering = node->signing->phase != EPOCH_SIGNING;
     own->feed.recovering =
-        node->signing->recovering &&
-        !(asking && (own->feed.freeze != FREEZE_NONE || node->signing->locked_out));
-    own->feed.replacing = node->signing->phase == EPOCH_REPLACING ||
-                          (node->signing->phase == EPOCH_FETCHING &&
-                           (federation->snapshot || is_closed_in_earlier_epoch(node)));
+        node->signing->recovering && !(asking && (own->feed.freeze != FREEZE_NONE ||
+                                                  node->signing->locked_out || superseded));
+    own->feed.replacing =
+        node->signing->phase == EPOCH_REPLACING ||
+        (node->signing->phase == EPOCH_FETCHING &&
+         (federation->snapshot || superseded || is_closed_in_earlier_epoch(node)));
     if (own->feed.replacing)
         federation->snapshot = true;
     if (own->feed.recovering && !was)

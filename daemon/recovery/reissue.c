@@ -106,7 +106,8 @@ static enum status reissue(struct node *node, const struct change *offered, unsi
     uint8_t values[TIERS_PUBLISHED][RECORD_SIZE_MAX];
     const struct slice hq = hq_value(offered, tiers, held);
     const struct slice federation = offered->value[TIER_FEDERATION];
-    struct change change = { .type = offered->type };
+    struct change change = { .type = offered->type,
+                             .seq = tiers & offered->tiers & TIERS_HQ ? 0 : offered->seq };
     enum status status;
 
     memcpy(change.id, offered->id, ID_SIZE);
@@ -395,6 +396,33 @@ static enum status reissue_row(struct node *node, const struct change *row,
     return remember(node, row, state->epoch, outlook, put_seq);
 }
 
+/* R21.25: give a stand-in the tier hq that it lacks.  This is not an edit, so later offers are
+ * compared with the stand-in's own version. */
+static enum status complete_stand_in(struct node *node, const struct change *row)
+{
+    struct store_txn *txn = &node->turn->txn;
+    struct store_offered put;
+    struct store_row held;
+    enum status status;
+
+    if (row->type != RECORD_MEMBER || row->tiers != TIERS_BOTH ||
+        store_get_row(txn, feeds_own(node)->stored.tier[TIER_HQ].generation, row->id, &held) !=
+            OK ||
+        !write_is_stand_in(held.salt, row->seq) || !is_same(row, TIERS_FEDERATION, &held))
+        return OK;
+    if (is_same(row, TIERS_BOTH, &held))
+        return uncertain_end(node, row->id);
+    if ((status = store_get_offered(txn, row->id, &put)) != OK)
+        return status;
+    if (put.put_seq != held.seq[TIER_HQ])
+        put = (struct store_offered){ .seq = held.seq[TIER_HQ] };
+    put.with_hq = true;
+    node->turn->counters.reissued++;
+    if ((status = reissue(node, row, TIERS_BOTH, &held, &put.put_seq)) == OK)
+        status = uncertain_end(node, row->id);
+    return status == OK ? store_put_offered(txn, row->id, &put) : status;
+}
+
 static enum status look_at(struct node *node, const struct change *row,
                            const struct store_retained *state, struct presumption *presumption,
                            bool *out_manual)
@@ -491,7 +519,9 @@ static enum status look_through(struct node *node, const struct store_retained *
                                 const struct head *head, bool *out_manual)
 {
     const struct node_feed *own = feeds_own(node);
-    const uint64_t closed_seq = signing_term(node).closed_seq;
+    const struct feed_term term = signing_term(node);
+    const bool is_closed = !(state->flags & RETAINED_OWN) &&
+                           feed_is_closed_head(&term, head->epoch, head->seq, head->hash);
     const uint64_t before = node->turn->counters.reissued;
     /* In an offered state, the horizon says nothing about the rows that are present, only about
      * those that are missing. */
@@ -508,8 +538,10 @@ static enum status look_through(struct node *node, const struct store_retained *
     if ((rows = rows_open(node, state->generation, state->tiers, 0)) == NULL)
         return NO_MEMORY;
     while (status == OK && rows_next(rows, &row))
-        if ((row.tiers & TIERS_FEDERATION) &&
-            (row.seq > horizon || row.seq > closed_seq || outlasts_horizon(node, &row, state)))
+        if ((status = complete_stand_in(node, &row)) == OK && !is_closed &&
+            (row.tiers & TIERS_FEDERATION) &&
+            (row.seq > horizon || row.seq > term.closed_seq ||
+             outlasts_horizon(node, &row, state)))
             status = look_at(node, &row, state, &presumption, out_manual);
     if (status == OK)
         status = rows_status(rows);

@@ -241,7 +241,7 @@ static enum status put_once_more(struct rejoin *rejoin, const uint8_t id[ID_SIZE
 
     if (status != OK)
         return status;
-    put.seq = row.seq[TIER_FEDERATION];
+    change.seq = put.seq = row.seq[TIER_FEDERATION];
     const struct slice last = value_is_removal(row.value[TIER_FEDERATION])
                                   ? slice_of(nil, sizeof nil)
                                   : last_known(rejoin, id);

@@ -189,7 +189,8 @@ static void send_want(struct node *node)
 /* --- an offer ----------------------------------------------------------------------------- */
 
 /* R21.23: return true if the state may contain something new.  It cannot if its head is a known
- * ancestor of the closed head, or if the state is already retained. */
+ * ancestor of the closed head, or if the state is already retained.  The closed state itself
+ * may have values of tier hq that never reached HQ. */
 static bool is_worth_a_look(struct node *node, uint32_t index, unsigned tiers,
                             const struct head *head)
 {
@@ -198,8 +199,8 @@ static bool is_worth_a_look(struct node *node, uint32_t index, unsigned tiers,
     struct feed_term term;
 
     roster_term_of(node, head->origin, &term);
-    if (head->seq <= term.closed_seq && head->epoch + 1 == term.epoch &&
-        feed_remembers(feed, head))
+    if ((tiers & TIERS_HQ ? head->seq < term.closed_seq : head->seq <= term.closed_seq) &&
+        head->epoch + 1 == term.epoch && feed_remembers(feed, head))
         return false;
     return node->feeds->list[index]->replica.own ||
            !retained_find(node, head->origin, head->epoch, head->hash, &retained) ||

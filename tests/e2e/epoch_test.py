@@ -315,6 +315,61 @@ def test_a_clone_is_found_and_healed():
             twin.kill()
 
 
+def original_returns(copy_runs):
+    """A copy takes over while only the original has a new name and a changed address."""
+    with Federation() as f:
+        fr = f.join("fr", listen=False)
+        lu = f.join("lu")
+        changed, edited = put(fr, people(0, 2))
+        f.agree()
+        f.hq_has_all()
+        fr.stop()
+        copy = f.nodes["fr-copy"] = Node(f, "fr-copy")
+        shutil.copytree(fr.dir, copy.dir)
+        f.hq.stop()
+        fr.start()
+        new = add(fr, name="New", email="new@example.org")["id"]
+        put(fr, [{"op": "put", "id": changed, "fields": {"email": "changed@example.org"}},
+                 {"op": "put", "id": edited, "fields": {"email": "older@example.org"}}])
+        f.agree(nodes=[fr, lu])
+        fr.stop()
+        f.hq.start()
+        f.agree(nodes=[f.hq, lu])
+        copy.start()
+        wait_until(lambda: epoch_of(copy, "fr") == 2, 60, "the copy takes over")
+        put(copy, [{"op": "put", "id": edited, "fields": {"email": "newer@example.org"}}])
+
+        def addresses():
+            return [members(f.hq, "fr")[i].get("email") for i in (new, changed, edited)]
+
+        def offers_seen():
+            with open(fr.log) as log:
+                return log.read().count("surplus_seen")
+
+        wait_until(lambda: addresses() == [None, "m0@example.org", "newer@example.org"], 30,
+                   "HQ has the copy's values")
+        if not copy_runs:
+            copy.stop()
+        fr.start()
+        expected = ["new@example.org", "changed@example.org", "newer@example.org"]
+        wait_until(lambda: addresses() == expected, 60, "the original's values return")
+        if not copy_runs:
+            seen = offers_seen()
+            copy.start()
+            wait_until(lambda: offers_seen() > seen, 60, "the copy's offer")
+            check(fr.json("members", "show", new).get("name") == "New", "the offer undid it")
+        for node in f.hq, copy if copy_runs else fr:
+            node.json("verify", "--deep")
+
+
+def test_a_locked_out_original_hands_over_its_values():
+    original_returns(copy_runs=True)
+
+
+def test_an_original_that_takes_over_keeps_its_values():
+    original_returns(copy_runs=False)
+
+
 def test_two_that_run_side_by_side():
     """Both are connected, all is quiet for as long as nobody writes; then both do."""
     with Federation() as f:
@@ -635,5 +690,7 @@ def test_hq_is_restored():
 main(test_hq_is_restored, test_a_lost_disk, test_backup_and_restore, test_an_old_copy_is_healed,
      test_an_old_copy_with_hq_away, test_a_moved_directory, test_the_running_file_put_back,
      test_a_clone_is_found_and_healed, test_says_what_it_waits_for, test_two_that_run_side_by_side,
+     test_a_locked_out_original_hands_over_its_values,
+     test_an_original_that_takes_over_keeps_its_values,
      test_what_the_operator_decides, test_a_copy_elsewhere_disturbs_nobody,
      test_a_fork_names_the_fields_that_are_lost)

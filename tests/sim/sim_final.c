@@ -253,7 +253,6 @@ static bool may_lack_email(const struct node_feed *feed, const uint8_t id[ID_SIZ
     for (const struct sim_op *op = world.ops; op < world.ops + world.op_count; op++)
         if (op->origin == origin && memcmp(op->id, id, ID_SIZE) == 0)
             return op->unsure || world.forked[origin] ||
-                   (origin != 0 && sim_has_second_daemon(origin) && sim_reports_loss(origin)) ||
                    world.choices[origin][FIELD_EMAIL].made ||
                    (world.losses > 1 && world.restored[origin]);
     /* Applicants and members who have moved have checks of their own. */
