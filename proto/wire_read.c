@@ -30,15 +30,14 @@ static void begin(struct mp_reader *reader, struct slice message, enum wire_type
         mp_fail(reader, INVALID);
 }
 
-static void read_code(struct mp_reader *reader, char out_code[CODE_SIZE])
+/* Copy the result to `out` only if the whole message was valid. */
+static enum status finish(struct mp_reader *reader, void *out, const void *result, size_t size)
 {
-    const struct slice code = mp_read_str(reader, CODE_SIZE - 1);
+    const enum status status = mp_reader_finish(reader);
 
-    memset(out_code, 0, CODE_SIZE);
-    if (reader->status == OK && !code_valid(code))
-        mp_fail(reader, INVALID);
-    if (reader->status == OK)
-        memcpy(out_code, code.data, code.size);
+    if (status == OK)
+        memcpy(out, result, size);
+    return status;
 }
 
 static unsigned read_tiers(struct mp_reader *reader)
@@ -66,7 +65,7 @@ static void read_entry(struct mp_reader *reader, struct wire_hello_entry *out)
 {
     memset(out, 0, sizeof *out);
     mp_read_array_exact(reader, 7);
-    read_code(reader, out->origin);
+    envelope_read_code(reader, out->origin);
     out->epoch = mp_read_uint(reader, UINT64_MAX);
     out->seq = mp_read_uint(reader, UINT64_MAX);
     mp_read_bin_exact(reader, out->hash, HASH_SIZE);
@@ -149,15 +148,12 @@ enum status wire_read_hello(struct slice message, struct wire_hello *out)
     hello.capabilities = (uint32_t)capabilities;
     hello.software = (uint32_t)(capabilities >> 32);
     mp_read_bin_exact(&reader, hello.federation, HASH_SIZE);
-    read_code(&reader, hello.code);
+    envelope_read_code(&reader, hello.code);
     hello.reply = mp_read_bool(&reader);
     hello.entries = read_entries_list(&reader);
-    if (mp_reader_finish(&reader) != OK)
-        return mp_reader_finish(&reader);
     if (hello.version == 0)
-        return INVALID;
-    *out = hello;
-    return OK;
+        mp_fail(&reader, INVALID);
+    return finish(&reader, out, &hello, sizeof hello);
 }
 
 static void begin_event(struct mp_reader *reader, struct slice message,
@@ -194,22 +190,7 @@ enum status wire_read_event(struct slice message, struct wire_event *out)
         return TOO_LARGE;
     begin_event(&reader, message, &event);
     event.changes = read_changes_list(&reader, event.tiers);
-    if (mp_reader_finish(&reader) != OK)
-        return mp_reader_finish(&reader);
-    *out = event;
-    return OK;
-}
-
-enum status wire_read_beat(struct slice message, struct wire_beat *out)
-{
-    struct mp_reader reader;
-    struct slice beat;
-
-    begin(&reader, message, WIRE_BEAT, 2);
-    beat = read_envelope(&reader, SIGNED_BEAT_SIZE_MAX);
-    if (mp_reader_finish(&reader) == OK)
-        out->beat = beat;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &event, sizeof event);
 }
 
 enum status wire_read_vector(struct slice message, struct wire_vector *out)
@@ -219,9 +200,7 @@ enum status wire_read_vector(struct slice message, struct wire_vector *out)
 
     begin(&reader, message, WIRE_VECTOR, 2);
     mp_read_bin_exact(&reader, vector.hash, HASH_SIZE);
-    if (mp_reader_finish(&reader) == OK)
-        *out = vector;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &vector, sizeof vector);
 }
 
 enum status wire_read_want(struct slice message, struct wire_want *out)
@@ -232,18 +211,15 @@ enum status wire_read_want(struct slice message, struct wire_want *out)
     memset(&want, 0, sizeof want);
     begin(&reader, message, WIRE_WANT, 8);
     want.request = mp_read_uint(&reader, UINT64_MAX);
-    read_code(&reader, want.origin);
+    envelope_read_code(&reader, want.origin);
     want.epoch = mp_read_uint(&reader, UINT64_MAX);
     want.since = mp_read_uint(&reader, UINT64_MAX);
     mp_read_bin_exact(&reader, want.hash, HASH_SIZE);
     want.tiers = read_tiers(&reader);
     want.credit = mp_read_uint(&reader, WANT_CREDIT_MAX);
-    if (mp_reader_finish(&reader) != OK)
-        return mp_reader_finish(&reader);
     if (want.credit == 0)
-        return INVALID;
-    *out = want;
-    return OK;
+        mp_fail(&reader, INVALID);
+    return finish(&reader, out, &want, sizeof want);
 }
 
 enum status wire_read_changes(struct slice message, struct wire_changes *out)
@@ -257,7 +233,7 @@ enum status wire_read_changes(struct slice message, struct wire_changes *out)
     begin(&reader, message, WIRE_CHANGES, 10);
     changes.request = mp_read_uint(&reader, UINT64_MAX);
     changes.index = mp_read_uint(&reader, UINT64_MAX);
-    read_code(&reader, changes.origin);
+    envelope_read_code(&reader, changes.origin);
     changes.epoch = mp_read_uint(&reader, UINT64_MAX);
     changes.since = mp_read_uint(&reader, UINT64_MAX);
     changes.base = mp_read_uint(&reader, UINT64_MAX);
@@ -265,10 +241,7 @@ enum status wire_read_changes(struct slice message, struct wire_changes *out)
     changes.changes = read_changes_list(&reader, changes.tiers);
     if (!mp_take_nil(&reader))
         changes.head = read_envelope(&reader, SIGNED_HEAD_SIZE_MAX);
-    if (mp_reader_finish(&reader) != OK)
-        return mp_reader_finish(&reader);
-    *out = changes;
-    return OK;
+    return finish(&reader, out, &changes, sizeof changes);
 }
 
 enum status wire_read_credit(struct slice message, struct wire_credit *out)
@@ -279,12 +252,9 @@ enum status wire_read_credit(struct slice message, struct wire_credit *out)
     begin(&reader, message, WIRE_CREDIT, 3);
     credit.request = mp_read_uint(&reader, UINT64_MAX);
     credit.chunks = mp_read_uint(&reader, WANT_CREDIT_MAX);
-    if (mp_reader_finish(&reader) != OK)
-        return mp_reader_finish(&reader);
     if (credit.chunks == 0)
-        return INVALID;
-    *out = credit;
-    return OK;
+        mp_fail(&reader, INVALID);
+    return finish(&reader, out, &credit, sizeof credit);
 }
 
 enum status wire_read_evidence(struct slice message, struct wire_evidence *out)
@@ -297,9 +267,7 @@ enum status wire_read_evidence(struct slice message, struct wire_evidence *out)
     evidence.head[0] = read_envelope(&reader, SIGNED_HEAD_SIZE_MAX);
     if (!mp_take_nil(&reader))
         evidence.head[1] = read_envelope(&reader, SIGNED_HEAD_SIZE_MAX);
-    if (mp_reader_finish(&reader) == OK)
-        *out = evidence;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &evidence, sizeof evidence);
 }
 
 enum status wire_read_refusal(struct slice message, struct wire_refusal *out)
@@ -310,9 +278,7 @@ enum status wire_read_refusal(struct slice message, struct wire_refusal *out)
     begin(&reader, message, WIRE_REFUSAL, 3);
     refusal.request = mp_read_uint(&reader, UINT64_MAX);
     refusal.reason = mp_read_uint(&reader, 0xff);
-    if (mp_reader_finish(&reader) == OK)
-        *out = refusal;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &refusal, sizeof refusal);
 }
 
 enum status wire_read_enrol(struct slice message, struct wire_enrol *out)
@@ -328,7 +294,7 @@ enum status wire_read_enrol(struct slice message, struct wire_enrol *out)
     begin(&reader, message, WIRE_ENROL, 8);
     enrol.version = mp_read_uint(&reader, UINT64_MAX);
     mp_read_bin_exact(&reader, enrol.secret, TOKEN_SECRET_SIZE);
-    read_code(&reader, enrol.code);
+    envelope_read_code(&reader, enrol.code);
     mp_read_bin_exact(&reader, enrol.sign_key, KEY_SIZE);
     mp_read_bin_exact(&reader, enrol.curve_key, KEY_SIZE);
     mp_read_text(&reader, enrol.address, sizeof enrol.address);
@@ -367,9 +333,7 @@ enum status wire_read_enrolled(struct slice message, struct wire_enrolled *out)
     enrolled.result = mp_read_uint(&reader, 0xff);
     enrolled.roster_epoch = mp_read_uint(&reader, UINT64_MAX);
     enrolled.roster_seq = mp_read_uint(&reader, UINT64_MAX);
-    if (mp_reader_finish(&reader) == OK)
-        *out = enrolled;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &enrolled, sizeof enrolled);
 }
 
 enum status wire_read_epoch_request(struct slice message, struct wire_epoch_request *out)
@@ -382,12 +346,9 @@ enum status wire_read_epoch_request(struct slice message, struct wire_epoch_requ
     request.instance = mp_read_uint(&reader, UINT64_MAX);
     if (!mp_take_nil(&reader))
         request.head = read_envelope(&reader, SIGNED_HEAD_SIZE_MAX);
-    if (mp_reader_finish(&reader) != OK)
-        return mp_reader_finish(&reader);
     if (request.instance == 0)
-        return INVALID;
-    *out = request;
-    return OK;
+        mp_fail(&reader, INVALID);
+    return finish(&reader, out, &request, sizeof request);
 }
 
 enum status wire_read_epoch_reply(struct slice message, struct wire_epoch_reply *out)
@@ -398,9 +359,7 @@ enum status wire_read_epoch_reply(struct slice message, struct wire_epoch_reply 
     begin(&reader, message, WIRE_EPOCH_REPLY, 3);
     reply.instance = mp_read_uint(&reader, UINT64_MAX);
     reply.answer = mp_read_uint(&reader, 0xff);
-    if (mp_reader_finish(&reader) == OK)
-        *out = reply;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &reply, sizeof reply);
 }
 
 enum status wire_read_offer(struct slice message, struct wire_offer *out)
@@ -413,9 +372,7 @@ enum status wire_read_offer(struct slice message, struct wire_offer *out)
     if (offer.tiers == TIERS_HQ)
         mp_fail(&reader, INVALID);
     offer.head = read_envelope(&reader, SIGNED_HEAD_SIZE_MAX);
-    if (mp_reader_finish(&reader) == OK)
-        *out = offer;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &offer, sizeof offer);
 }
 
 enum status wire_read_settled(struct slice message, struct wire_settled *out)
@@ -425,29 +382,15 @@ enum status wire_read_settled(struct slice message, struct wire_settled *out)
 
     begin(&reader, message, WIRE_SETTLED, 2);
     mp_read_bin_exact(&reader, settled.hash, HASH_SIZE);
-    if (mp_reader_finish(&reader) == OK)
-        *out = settled;
-    return mp_reader_finish(&reader);
-}
-
-enum status wire_read_closure(struct slice message, struct wire_closure *out)
-{
-    struct mp_reader reader;
-    struct slice closure;
-
-    begin(&reader, message, WIRE_CLOSURE, 2);
-    closure = read_envelope(&reader, SIGNED_CLOSURE_SIZE_MAX);
-    if (mp_reader_finish(&reader) == OK)
-        out->closure = closure;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &settled, sizeof settled);
 }
 
 static void read_cleared(struct mp_reader *reader, struct wire_cleared_entry *out)
 {
     memset(out, 0, sizeof *out);
     mp_read_array_exact(reader, 4);
-    read_code(reader, out->node);
-    read_code(reader, out->origin);
+    envelope_read_code(reader, out->node);
+    envelope_read_code(reader, out->origin);
     out->epoch = mp_read_uint(reader, UINT64_MAX);
     out->seq = mp_read_uint(reader, UINT64_MAX);
 }
@@ -495,9 +438,17 @@ static enum status read_statement(struct slice message, enum wire_type type, siz
 
     begin(&reader, message, type, 2);
     statement = read_envelope(&reader, size_max);
-    if (mp_reader_finish(&reader) == OK)
-        *out_statement = statement;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out_statement, &statement, sizeof statement);
+}
+
+enum status wire_read_beat(struct slice message, struct wire_beat *out)
+{
+    return read_statement(message, WIRE_BEAT, SIGNED_BEAT_SIZE_MAX, &out->beat);
+}
+
+enum status wire_read_closure(struct slice message, struct wire_closure *out)
+{
+    return read_statement(message, WIRE_CLOSURE, SIGNED_CLOSURE_SIZE_MAX, &out->closure);
 }
 
 enum status wire_read_key(struct slice message, struct slice *out_succession)
@@ -526,10 +477,7 @@ enum status wire_read_tried(struct slice message, struct wire_tried *out)
     begin(&reader, message, WIRE_TRIED, 3);
     tried.port[0] = mp_read_uint(&reader, UINT8_MAX);
     tried.port[1] = mp_read_uint(&reader, UINT8_MAX);
-    if (mp_reader_finish(&reader) != OK)
-        return mp_reader_finish(&reader);
-    *out = tried;
-    return OK;
+    return finish(&reader, out, &tried, sizeof tried);
 }
 
 enum status wire_read_awaited(struct slice message, struct wire_awaited *out)
@@ -540,9 +488,7 @@ enum status wire_read_awaited(struct slice message, struct wire_awaited *out)
     begin(&reader, message, WIRE_AWAITED, 3);
     mp_read_text(&reader, awaited.name, sizeof awaited.name);
     awaited.seq = mp_read_uint(&reader, SEQ_MAX);
-    if (mp_reader_finish(&reader) == OK)
-        *out = awaited;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &awaited, sizeof awaited);
 }
 
 enum status wire_read_address(struct slice message, char out_address[ADDRESS_SIZE])
@@ -552,10 +498,7 @@ enum status wire_read_address(struct slice message, char out_address[ADDRESS_SIZ
 
     begin(&reader, message, WIRE_ADDRESS, 2);
     mp_read_text(&reader, address, sizeof address);
-    if (mp_reader_finish(&reader) != OK)
-        return mp_reader_finish(&reader);
-    memcpy(out_address, address, sizeof address);
-    return OK;
+    return finish(&reader, out_address, address, sizeof address);
 }
 
 enum status wire_read_summary(struct slice message, struct wire_summary *out)
@@ -577,9 +520,7 @@ enum status wire_read_summary(struct slice message, struct wire_summary *out)
         summary.groups[i].age_ms = mp_read_uint(&reader, BEAT_FRESH_MS);
         summary.groups[i].bits = mp_read_bin(&reader, WIRE_BITS_SIZE);
     }
-    if (mp_reader_finish(&reader) == OK)
-        *out = summary;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &summary, sizeof summary);
 }
 
 enum status wire_read_beats_request(struct slice message, struct wire_beats_request *out)
@@ -619,7 +560,5 @@ enum status wire_read_beats(struct slice message, struct wire_beats *out)
         beats.list[i].age_ms = mp_read_uint(&reader, WIRE_AGE_MS_MAX);
         beats.list[i].beat = read_envelope(&reader, SIGNED_BEAT_SIZE_MAX);
     }
-    if (mp_reader_finish(&reader) == OK)
-        *out = beats;
-    return mp_reader_finish(&reader);
+    return finish(&reader, out, &beats, sizeof beats);
 }
