@@ -4,6 +4,7 @@
 #include "proto/base/mp_fields.h"
 
 #include <sodium.h>
+#include <stdio.h>
 #include <string.h>
 
 static const char *const kind_names[KIND_COUNT] = { NULL, "individual", "organization",
@@ -53,6 +54,15 @@ const char *tier_name(enum tier tier)
     static const char *const names[] = { "federation", "hq", "chapter" };
 
     return (unsigned)tier <= TIER_CHAPTER ? names[tier] : NULL;
+}
+
+void record_type_write(struct mp_writer *writer, enum record_type type)
+{
+    const char *name = record_type_name(type);
+    char number[16];
+
+    (void)snprintf(number, sizeof number, "%u", (unsigned)type);
+    mp_write_key_text(writer, "type", name != NULL ? name : number);
 }
 
 bool value_is_removal(struct slice value)
@@ -125,7 +135,7 @@ static uint16_t month_of(struct slice date)
 
 /* Accept any two capital letters.  The table of countries may differ between versions, but all
  * nodes must get the same counts. */
-static bool country_shaped(struct slice text)
+bool country_shaped(struct slice text)
 {
     return text.size == 2 && text.data[0] >= 'A' && text.data[0] <= 'Z' &&
            text.data[1] >= 'A' && text.data[1] <= 'Z';

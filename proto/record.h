@@ -84,6 +84,9 @@ enum member_status member_status_of(struct slice name);
 const char *hq_link_name(enum hq_link link);
 enum hq_link hq_link_of(struct slice name);
 const char *record_type_name(enum record_type type);
+/* Write the key "type" with the type's name, or with its number if it is unknown. */
+void record_type_write(struct mp_writer *writer, enum record_type type);
+bool country_shaped(struct slice text);
 const char *tier_name(enum tier tier);
 
 /* One version of a record, at one sequence number, in the tiers that a node holds or sends.

@@ -17,15 +17,6 @@ static void write_digest(struct mp_writer *writer, const char *key,
     mp_write_key_text(writer, key, text);
 }
 
-static void write_type(struct mp_writer *writer, enum record_type type)
-{
-    const char *name = record_type_name(type);
-    char number[16];
-
-    (void)snprintf(number, sizeof number, "%u", (unsigned)type);
-    mp_write_key_text(writer, "type", name != NULL ? name : number);
-}
-
 static void write_change(struct mp_writer *writer, const struct change *change, unsigned tiers,
                          struct mp_writer *packed)
 {
@@ -43,7 +34,7 @@ static void write_change(struct mp_writer *writer, const struct change *change, 
     mp_write_text(writer, "packed");
     mp_write_bin(writer, packed->data, packed->size);
     mp_write_key_uint(writer, "seq", change->seq);
-    write_type(writer, change->type);
+    record_type_write(writer, change->type);
 }
 
 static void write_head(struct mp_writer *writer, const struct wire_changes *message)

@@ -12,6 +12,7 @@
 #include "proto/base/mp_fields.h"
 #include "proto/members/day.h"
 #include "proto/members/person.h"
+#include "proto/record.h"
 
 /* --- taking fields from a record ---------------------------------------------------------- */
 
@@ -160,13 +161,6 @@ static bool is_status(struct slice text)
     return member_status_of(text) != MEMBER_NONE;
 }
 
-/* Accept unassigned codes too, as `counts` does. */
-static bool is_country(struct slice text)
-{
-    return text.size == 2 && text.data[0] >= 'A' && text.data[0] <= 'Z' &&
-           text.data[1] >= 'A' && text.data[1] <= 'Z';
-}
-
 /* A valid address is short enough for an index, and takes one line in a list of addresses. */
 static bool is_email(struct slice text)
 {
@@ -217,7 +211,7 @@ static void write_shared(struct mp_writer *rows, struct slice value)
     struct slice text;
     int32_t days = 0;
 
-    if (mp_map_get_text(value, "country", &text) && is_country(text))
+    if (mp_map_get_text(value, "country", &text) && country_shaped(text))
         row_bytes(rows, text);
     else
         row_null(rows);
@@ -241,7 +235,7 @@ static void write_member(struct mp_writer *rows, const struct record *record)
     (void)take_text(&fields, "name", NULL);
     write_mailbox(rows, take_text(&fields, "email", is_email));
     take_unsubscribed(&fields);
-    (void)take_text(&fields, "country", is_country);
+    (void)take_text(&fields, "country", country_shaped);
     (void)take_text(&fields, "language", NULL);
     take_date(&fields, "joined");
     take_date(&fields, "expires");

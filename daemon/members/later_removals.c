@@ -2,6 +2,7 @@
 /* later_removals.c - Collect the ids of removed members from the end of the history. */
 #include "daemon/members/later_removals.h"
 #include "daemon/io/store.h"
+#include "proto/base/array.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -23,15 +24,12 @@ static enum status collect(void *context, uint64_t number, uint64_t time_s, stru
         return AGAIN;
     if (!history_read_head(value, &entry) || !history_is_removal(&entry))
         return OK;
-    if (removals->count == removals->capacity) {
-        const size_t capacity = removals->count == 0 ? CAPACITY_MIN : 2 * removals->count;
-        void *list = reallocarray(removals->list, capacity, sizeof *removals->list);
+    void *list = array_grow(removals->list, sizeof *removals->list, removals->count,
+                            &removals->capacity, CAPACITY_MIN);
 
-        if (list == NULL)
-            return NO_MEMORY;
-        removals->list = list;
-        removals->capacity = capacity;
-    }
+    if (list == NULL)
+        return NO_MEMORY;
+    removals->list = list;
     memcpy(removals->list[removals->count].id, entry.id, ID_SIZE);
     removals->list[removals->count++].number = number;
     return OK;

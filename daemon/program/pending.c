@@ -38,9 +38,7 @@ enum status pending_store(const char *dir, const char *text)
 
 bool pending_is_minimal(const char *dir)
 {
-    char path[PATH_MAX];
-
-    return file_path(path, dir, MINIMAL_NAME) == OK && access(path, F_OK) == 0;
+    return file_exists(dir, MINIMAL_NAME);
 }
 
 enum status pending_store_preset(const char *dir, bool minimal)

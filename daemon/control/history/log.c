@@ -41,16 +41,6 @@ static bool is_full(const struct log *log)
 
 /* --- one change --------------------------------------------------------------------------- */
 
-/* A type that this version does not know is written as its number. */
-static void write_type(struct mp_writer *writer, enum record_type type)
-{
-    const char *name = record_type_name(type);
-    char number[16];
-
-    (void)snprintf(number, sizeof number, "%u", (unsigned)type);
-    mp_write_key_text(writer, "type", name != NULL ? name : number);
-}
-
 static void write_change(struct log *log, const struct node_feed *feed,
                          const struct change *change, const struct tombstone_facts *facts)
 {
@@ -79,7 +69,7 @@ static void write_change(struct log *log, const struct node_feed *feed,
         value_write_time(writer, updated);
     else
         mp_write_nil(writer);
-    write_type(writer, change->type);
+    record_type_write(writer, change->type);
     if (named) {
         mp_write_text(writer, "who");
         mp_write_str(writer, who);

@@ -117,14 +117,6 @@ static enum status entries_begin(const struct byte_range *bytes, struct entries 
     return out->tables == TABLE_COUNT ? OK : UNSUPPORTED;
 }
 
-static bool ascends(const struct entries *entries, struct slice key)
-{
-    const size_t shared = key.size < entries->last_size ? key.size : entries->last_size;
-    const int order = memcmp(entries->last, key.data, shared);
-
-    return order < 0 || (order == 0 && entries->last_size < key.size);
-}
-
 /* Read the size of the next key, moving on to later tables as needed. Return NOT_FOUND at the
  * end. */
 static enum status take_key_size(struct entries *entries, uint16_t *out_size)
@@ -166,7 +158,7 @@ static enum status next_entry(struct entries *entries, struct slice *out_key,
         return status;
     *out_key = slice_of(bytes.data, key_size);
     *out_value = slice_of(bytes.data + key_size, value_size);
-    if (!ascends(entries, *out_key))
+    if (slice_compare(slice_of(entries->last, entries->last_size), *out_key) >= 0)
         return INVALID;
     /* Pending writes would change the store after it was restored.  No backup has any. */
     if (entries->table == TABLE_META && !redo_is_stripped(*out_key, *out_value))

@@ -9,13 +9,6 @@
 
 #include <string.h>
 
-static bool is_before(struct slice a, struct slice b)
-{
-    const int order = memcmp(a.data, b.data, a.size < b.size ? a.size : b.size);
-
-    return order < 0 || (order == 0 && a.size < b.size);
-}
-
 /* A table of one leaf is in order even if that leaf is another table's.  So also check the keys
  * of the chapter's own data that no signature covers. */
 static bool fits(enum table table, struct slice key)
@@ -38,7 +31,7 @@ static enum status check_table(struct store_txn *txn, enum table table)
         return status;
     scan.deferred = NULL; /* visit every entry that LMDB has counted */
     for (; (status = table_scan_next(&scan, &key, &value)) == OK; left--) {
-        if (left == 0 || !is_before(previous, key) || !fits(table, key))
+        if (left == 0 || slice_compare(previous, key) >= 0 || !fits(table, key))
             return STORE_DAMAGED;
         previous = key;
     }
