@@ -92,6 +92,6 @@ static enum exit_code run_version(struct session *session, struct arguments argu
         report_notice(options, "the version of chapterctl is %s", CHAPTERD_VERSION);
         return code;
     }
-    (void)json_object_set_new(result, "chapterctl", json_string(CHAPTERD_VERSION));
+    json_set_text(result, "chapterctl", CHAPTERD_VERSION);
     return table_print_object(options, order, result);
 }

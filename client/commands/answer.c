@@ -53,7 +53,7 @@ enum exit_code answer_removal(struct session *session, const char *command,
 
     if (!arguments_id_of(options, arguments.words[0], listed_by))
         return EXIT_USAGE;
-    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "id", arguments.words[0]);
     return answer_change(session, command, arguments.args, NULL, "removed");
 }
 

@@ -156,9 +156,7 @@ static void offer_chapters(const struct typed *typed, struct slice lead)
     if (args != NULL && session_open(&options, &session) == OK &&
         session_request(session, "chapters.list", args, &result) == EXIT_OK) {
         chapters = json_object_get(result, "chapters");
-        for (size_t i = 0; i < json_array_size(chapters); i++) {
-            const json_t *chapter = json_array_get(chapters, i);
-
+        JSON_FOR_EACH (chapter, chapters) {
             offer(typed, lead, slice_of_text(json_text(chapter, "chapter")),
                   json_text(chapter, "name"));
         }

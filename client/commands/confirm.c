@@ -213,8 +213,8 @@ bool confirm_close(struct session *session, json_t *args)
 
     if (json_array_size(chapters) == 0 || json_flag(day, "closed"))
         return true;
-    for (size_t i = 0; i < json_array_size(chapters); i++)
-        early += json_is_null(json_object_get(json_array_get(chapters, i), "at"));
+    JSON_FOR_EACH (chapter, chapters)
+        early += json_is_null(json_object_get(chapter, "at"));
     if (early != 0 && 3 * early >= json_array_size(chapters) - 1)
         report_warning(options,
                        "by the clocks of %zu of %zu %s, this date had not begun when it was "

@@ -53,8 +53,8 @@ enum exit_code regions_print(const struct options *options, const struct table_c
     CLEANUP(table_free) struct table *table = table_new(options, columns, count);
     const json_t *regions = json_object_get(reply, "regions");
 
-    for (size_t i = 0; i < json_array_size(regions); i++)
-        regions_add_row(options, table, json_array_get(regions, i));
+    JSON_FOR_EACH (region, regions)
+        regions_add_row(options, table, region);
     return table_print(table);
 }
 

@@ -9,11 +9,7 @@
 
 void written_warn(const struct options *options, const json_t *result, const char *id)
 {
-    const json_t *warning;
-    size_t at;
-
-    json_array_foreach(json_object_get(result, "warnings"), at, warning)
-    {
+    JSON_FOR_EACH (warning, json_object_get(result, "warnings")) {
         report_warning(options, "%s%s%s", id == NULL ? "" : id, id == NULL ? "" : ": ",
                        json_text(warning, "text"));
     }

@@ -29,8 +29,7 @@ bool electorate_read(const struct options *options, const json_t *args, struct e
 
     *out = (struct electorate){ .chosen = json_array_size(kinds) != 0 };
     out->votes[KIND_INDIVIDUAL] = !out->chosen;
-    for (size_t i = 0; i < json_array_size(kinds); i++) {
-        const json_t *item = json_array_get(kinds, i);
+    JSON_FOR_EACH (item, kinds) {
         const char *name = json_is_string(item) ? json_string_value(item) : "";
         const enum member_kind kind = member_kind_of(slice_of_text(name));
 
@@ -265,9 +264,7 @@ static json_t *rolls_in_doubt(const json_t *day)
     const json_t *chapters = json_object_get(day, "chapters");
     json_t *codes = json_array();
 
-    for (size_t i = 0; i < json_array_size(chapters); i++) {
-        const json_t *chapter = json_array_get(chapters, i);
-
+    JSON_FOR_EACH (chapter, chapters) {
         if (json_flag(chapter, "roll_in_doubt"))
             (void)json_array_append(codes, json_object_get(chapter, "chapter"));
     }
@@ -289,9 +286,7 @@ json_t *election_quorum(const struct electorate *electorate, const json_t *day,
     json_t *without = json_array();
     uint64_t expired = 0;
 
-    for (size_t i = 0; i < json_array_size(chapters); i++) {
-        const json_t *chapter = json_array_get(chapters, i);
-
+    JSON_FOR_EACH (chapter, chapters) {
         if (json_text(chapter, "roll")[0] == '\0')
             (void)json_array_append_new(without, json_string(json_text(chapter, "chapter")));
         if (json_text(chapter, "counted_by")[0] != '\0' &&

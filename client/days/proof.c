@@ -50,8 +50,7 @@ static enum exit_code find_at_node(struct session *session, const struct roll_li
     if (day == NULL)
         return session_request(session, "days.list", nothing, &day);
     out->closed = json_flag(day, "closed");
-    for (size_t i = 0; i < json_array_size(chapters); i++) {
-        const json_t *chapter = json_array_get(chapters, i);
+    JSON_FOR_EACH (chapter, chapters) {
         const char *root = json_text(chapter, "roll");
 
         if (strcmp(json_text(chapter, "chapter"), line->code) != 0)

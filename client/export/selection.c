@@ -20,12 +20,9 @@ static enum exit_code read_chapters(struct selection *selection)
     json_auto_t *result = NULL;
     const enum exit_code exit_code =
         session_request(selection->session, "chapters.list", args, &result);
-    const json_t *chapter;
-    size_t at;
 
     selection->chapters = json_object();
-    json_array_foreach(json_object_get(result, "chapters"), at, chapter)
-    {
+    JSON_FOR_EACH (chapter, json_object_get(result, "chapters")) {
         const bool revoked = strcmp(json_text(chapter, "state"), "revoked") == 0;
 
         if (json_object_set_new(selection->chapters, json_text(chapter, "chapter"),

@@ -34,6 +34,16 @@ bool json_has_text(const json_t *object, const char *key, const char *text)
     return strcmp(json_text(object, key), text) == 0;
 }
 
+void json_set_text(json_t *object, const char *key, const char *text)
+{
+    (void)json_object_set_new(object, key, json_string(text));
+}
+
+void json_set_count(json_t *object, const char *key, uint64_t count)
+{
+    (void)json_object_set_new(object, key, json_integer((json_int_t)count));
+}
+
 const json_t *json_find(const json_t *array, const char *key, const char *text)
 {
     for (size_t i = 0; i < json_array_size(array); i++)

@@ -145,9 +145,7 @@ static void write_feeds(FILE *stream, const json_t *feeds)
           feeds, "state", states);
     for (size_t i = 0; i < COUNT_OF(feed_metrics); i++) {
         begin(stream, feed_metrics[i].name, "gauge", feed_metrics[i].help);
-        for (size_t j = 0; j < json_array_size(feeds); j++) {
-            const json_t *feed = json_array_get(feeds, j);
-
+        JSON_FOR_EACH (feed, feeds) {
             if (feed_metrics[i].left_out != NULL &&
                 strcmp(json_text(feed, "left_out"), feed_metrics[i].left_out) != 0)
                 continue;
@@ -159,13 +157,11 @@ static void write_feeds(FILE *stream, const json_t *feeds)
     begin(
         stream, "feed_arriving", "gauge",
         "1 while missing changes are on their way in a long transfer that is making progress.");
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        write_of_feed(stream, "feed_arriving", json_array_get(feeds, i),
-                      json_flag(json_array_get(feeds, i), "arriving"));
+    JSON_FOR_EACH (feed, feeds)
+        write_of_feed(stream, "feed_arriving", feed, json_flag(feed, "arriving"));
     begin(stream, "feed_heard_timestamp_seconds", "gauge",
           "Time of the last contact with the chapter, or since which one has been awaited.");
-    for (size_t i = 0; i < json_array_size(feeds); i++) {
-        const json_t *feed = json_array_get(feeds, i);
+    JSON_FOR_EACH (feed, feeds) {
         int64_t heard;
 
         if (strcmp(json_text(feed, "state"), "revoked") != 0 &&

@@ -35,9 +35,9 @@ bool complete_ask_node(struct pg *pg, char out_reason[PG_TEXT_SIZE])
 
     if (status == NULL)
         return false;
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        if (is_lacking(node, json_array_get(feeds, i)) && count++ == 0)
-            first = json_text(json_array_get(feeds, i), "chapter");
+    JSON_FOR_EACH (feed, feeds)
+        if (is_lacking(node, feed) && count++ == 0)
+            first = json_text(feed, "chapter");
     out_reason[0] = '\0';
     if (json_has_text(node, "state", "recovering"))
         (void)snprintf(out_reason, PG_TEXT_SIZE, "The node is still recovering its own data.");

@@ -17,8 +17,7 @@
  * it. */
 static void print_databases(const json_t *databases, const char *name)
 {
-    for (size_t i = 0; i < json_array_size(databases); i++) {
-        const json_t *database = json_array_get(databases, i);
+    JSON_FOR_EACH (database, databases) {
         const bool awaited = json_flag(database, "awaited");
 
         if (awaited || strcmp(json_text(database, "name"), name) != 0)
@@ -73,11 +72,11 @@ static enum exit_code print_status(const struct pg *pg, const json_t *status, si
     else
         print_line("%s at %s is behind %s by %lld %s.", pg->name, pg->address, pg->node, behind,
                    words_plural((uint64_t)behind, "change", "changes"));
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        if (json_flag(json_array_get(feeds, i), "ahead"))
+    JSON_FOR_EACH (feed, feeds)
+        if (json_flag(feed, "ahead"))
             print_line("The database has changes from %s that the node lacks, and is waiting "
                        "for the node to catch up.",
-                       json_text(json_array_get(feeds, i), "chapter"));
+                       json_text(feed, "chapter"));
     if (pg->incomplete[0] != '\0')
         print_line("The views do not answer, because the copy is incomplete. %s",
                    pg->incomplete);

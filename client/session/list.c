@@ -135,8 +135,8 @@ enum exit_code list_fetch(struct list *list, const char *command, json_t *args, 
     while (list->code == EXIT_OK && pages_next(&pages)) {
         const json_t *rows = json_object_get(pages.reply, key);
 
-        for (size_t i = 0; i < json_array_size(rows); i++)
-            list_add(list, json_array_get(rows, i));
+        JSON_FOR_EACH (row, rows)
+            list_add(list, row);
         if (first == NULL && out_first != NULL)
             first = json_incref(pages.reply);
     }

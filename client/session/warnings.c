@@ -90,8 +90,8 @@ bool warnings_report_mirror(struct session *session, const json_t *ops)
     json_auto_t *ids = json_array();
     json_auto_t *list = NULL;
 
-    for (size_t i = 0; i < json_array_size(ops); i++)
-        (void)json_array_append(ids, json_object_get(json_array_get(ops, i), "id"));
+    JSON_FOR_EACH (op, ops)
+        (void)json_array_append(ids, json_object_get(op, "id"));
     if (json_array_size(ids) == 0)
         return false;
     list = session_try(session, "mirror.get", json_pack("{s:O}", "ids", ids));

@@ -39,11 +39,6 @@ static uint64_t noted(const struct source_run *run, const char *key)
     return (uint64_t)json_count(run->notes, key);
 }
 
-static void note_count(struct source_run *run, const char *key, uint64_t count)
-{
-    (void)json_object_set_new(run->notes, key, json_integer((json_int_t)count));
-}
-
 static bool is_undone(const json_t *source)
 {
     return json_flag(source, "undone");
@@ -180,9 +175,10 @@ static enum source_stop note_header(struct source_run *run)
     if (has_other_header(run) && pass->earlier.fits && json_array_size(pass->remembered) > 0 &&
         session_request(run->session, "map.put", args, &result) != EXIT_OK)
         return STOP_FAILED;
-    (void)json_object_set_new(run->notes, "header", json_string(pass->header));
-    (void)json_object_set_new(run->notes, "columns", json_string(pass->earlier.keys));
-    note_count(run, "left_out", json_array_size(json_object_get(pass->details, "left_out")));
+    json_set_text(run->notes, "header", pass->header);
+    json_set_text(run->notes, "columns", pass->earlier.keys);
+    json_set_count(run->notes, "left_out",
+                   json_array_size(json_object_get(pass->details, "left_out")));
     return STOP_NONE;
 }
 
@@ -199,8 +195,8 @@ static enum source_stop apply(struct source_run *run, struct session *session,
     if (!run->pass.finished)
         return STOP_UNFINISHED;
     if (run->pass.number != 0) {
-        note_count(run, "import_id", run->pass.number);
-        note_count(run, "warnings", run->pass.counts.warnings);
+        json_set_count(run->notes, "import_id", run->pass.number);
+        json_set_count(run->notes, "warnings", run->pass.counts.warnings);
     }
     return STOP_NONE;
 }
@@ -213,20 +209,21 @@ static void note_success(struct source_run *run)
                                  : counts->absent - (run->unchanged ? 0 : counts->lapsed);
     char content[CONTENT_SIZE];
 
-    (void)json_object_set_new(run->notes, "content", json_string(content_of(run, content)));
-    note_count(run, "ended_line", run->pass.ended_line);
+    json_set_text(run->notes, "content", content_of(run, content));
+    json_set_count(run->notes, "ended_line", run->pass.ended_line);
     /* A date in the future would stop every list until then. */
     if (!run->unchanged || run->saved > json_count(run->notes, "saved"))
-        note_count(run, "saved",
-                   run->saved < time(NULL) + SKEW_MAX_S ? (uint64_t)run->saved : 0);
-    note_count(run, "rows", counts->rows);
-    note_count(run, "rejected", counts->rejected);
-    note_count(run, "missing", missing);
-    note_count(run, "questions", questions_count(run->pass.questions, "waits"));
-    note_count(run, "column_questions", questions_count(run->pass.questions, "new_column"));
+        json_set_count(run->notes, "saved",
+                       run->saved < time(NULL) + SKEW_MAX_S ? (uint64_t)run->saved : 0);
+    json_set_count(run->notes, "rows", counts->rows);
+    json_set_count(run->notes, "rejected", counts->rejected);
+    json_set_count(run->notes, "missing", missing);
+    json_set_count(run->notes, "questions", questions_count(run->pass.questions, "waits"));
+    json_set_count(run->notes, "column_questions",
+                   questions_count(run->pass.questions, "new_column"));
     if ((run->accepts[STOP_MISSING] && !(source_run_mirrors(run) && run->pass.many_absent)) ||
         missing < noted(run, "missing_accepted"))
-        note_count(run, "missing_accepted", missing);
+        json_set_count(run->notes, "missing_accepted", missing);
 }
 
 /* Judge the list, and go on past each stop that the secretary has accepted for it. */

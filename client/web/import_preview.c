@@ -22,14 +22,9 @@
 #define SPELLINGS_MAX 300 /* of countries */
 #define EXAMPLE_ROWS 100  /* rows to search for a sample cell */
 
-static void set_count(json_t *object, const char *key, uint64_t count)
-{
-    (void)json_object_set_new(object, key, json_integer((json_int_t)count));
-}
-
 static void add_one(json_t *object, const char *key)
 {
-    set_count(object, key, (uint64_t)json_integer_value(json_object_get(object, key)) + 1);
+    json_set_count(object, key, (uint64_t)json_integer_value(json_object_get(object, key)) + 1);
 }
 
 /* --- columns ------------------------------------------------------------------------------ */
@@ -76,7 +71,7 @@ static json_t *draw_countries(struct import *import, size_t column)
             json_object_get(countries, text) != NULL)
             continue;
         known = map_country(import->map, cell, code) || names_country(cell, code);
-        (void)json_object_set_new(countries, text, json_string(known ? code : ""));
+        json_set_text(countries, text, known ? code : "");
     }
     return countries;
 }
@@ -143,7 +138,7 @@ static void on_question(void *context, struct import *import)
         draw_columns(preview, import);
     }
     if (about != NULL)
-        (void)json_object_set_new(preview->object, "question", json_string(about));
+        json_set_text(preview->object, "question", about);
 }
 
 /* --- notices ------------------------------------------------------------------------------ */
@@ -299,16 +294,16 @@ static void on_finished(void *context, struct import *import)
         (void)json_object_set_new(object, "sheet",
                                   text_json(slice_of_text(import->sheet.name)));
     preview->totals = totals_describe(import);
-    set_count(object, "read", counts->rows);
-    set_count(object, "added", counts->added);
-    set_count(object, "changed", counts->changed);
-    set_count(object, "same", counts->same - counts->superseded);
-    set_count(object, "repeated", counts->superseded);
-    set_count(object, "rejected", counts->rejected);
-    set_count(object, "waiting", preview->waiting);
-    set_count(object, "absent", counts->absent);
-    set_count(object, "import", import->number);
-    (void)json_object_set_new(object, "encoding", json_string(import->input.encoding.name));
+    json_set_count(object, "read", counts->rows);
+    json_set_count(object, "added", counts->added);
+    json_set_count(object, "changed", counts->changed);
+    json_set_count(object, "same", counts->same - counts->superseded);
+    json_set_count(object, "repeated", counts->superseded);
+    json_set_count(object, "rejected", counts->rejected);
+    json_set_count(object, "waiting", preview->waiting);
+    json_set_count(object, "absent", counts->absent);
+    json_set_count(object, "import", import->number);
+    json_set_text(object, "encoding", import->input.encoding.name);
 }
 
 bool import_preview_init(struct import_preview *preview)

@@ -10,8 +10,7 @@
 /* Add the first alarm of each code. */
 static void add_alarms(json_t *all, const json_t *alarms)
 {
-    for (size_t i = 0; i < json_array_size(alarms); i++) {
-        const json_t *alarm = json_array_get(alarms, i);
+    JSON_FOR_EACH (alarm, alarms) {
         const char *code = json_text(alarm, "code");
 
         if (json_find(all, "code", code) == NULL)
@@ -25,9 +24,7 @@ static json_int_t count_offline(const json_t *feeds)
 {
     json_int_t count = 0;
 
-    for (size_t i = 0; i < json_array_size(feeds); i++) {
-        const json_t *feed = json_array_get(feeds, i);
-
+    JSON_FOR_EACH (feed, feeds) {
         count += json_has_text(feed, "state", "stale") &&
                  !json_has_text(feed, "hold_reason", "revoked") &&
                  !json_has_text(feed, "hold_reason", "suspended");

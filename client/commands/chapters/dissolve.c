@@ -255,11 +255,11 @@ static enum exit_code run_chapters_dissolve(struct session *session, struct argu
         return EXIT_USAGE;
     }
     if (again || merges || purges)
-        (void)json_object_set_new(arguments.args, "remaining",
-                                  json_string(again    ? "offer"
-                                              : merges ? "merge"
-                                                       : "purge"));
-    (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
+        json_set_text(arguments.args, "remaining",
+                      again    ? "offer"
+                      : merges ? "merge"
+                               : "purge");
+    json_set_text(arguments.args, "chapter", arguments.words[0]);
     if (!preview(session, arguments.args, dry_run, &code))
         return code;
     (void)json_object_set_new(arguments.args, "confirm", json_true());

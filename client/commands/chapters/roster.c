@@ -33,9 +33,9 @@ static void take_notes(const struct options *options, json_t *result)
 {
     const json_t *notes = json_object_get(result, "notes");
 
-    for (size_t i = 0; i < json_array_size(notes); i++)
-        if (json_is_string(json_array_get(notes, i)))
-            report_warning(options, "%s", json_string_value(json_array_get(notes, i)));
+    JSON_FOR_EACH (note, notes)
+        if (json_is_string(note))
+            report_warning(options, "%s", json_string_value(note));
     (void)json_object_del(result, "notes");
 }
 
@@ -43,7 +43,7 @@ static void take_notes(const struct options *options, json_t *result)
 static void name_dissolved(const struct options *options, json_t *chapter)
 {
     if (options->form == OUTPUT_TEXT && json_text(chapter, "dissolved")[0] != '\0')
-        (void)json_object_set_new(chapter, "state", json_string("dissolved"));
+        json_set_text(chapter, "state", "dissolved");
 }
 
 /* Request an invitation token.  Only the token goes to stdout, so that it can be piped.  The
@@ -56,7 +56,7 @@ static enum exit_code ask_token(struct session *session, const char *command,
     json_t *result = NULL;
     enum exit_code code;
 
-    (void)json_object_set_new(arguments->args, "chapter", json_string(arguments->words[0]));
+    json_set_text(arguments->args, "chapter", arguments->words[0]);
     if ((code = session_request(session, command, arguments->args, &result)) != EXIT_OK)
         return code;
     take_notes(options, result);
@@ -194,7 +194,7 @@ static enum exit_code ask_of_invitation(struct session *session, struct argument
     json_auto_t *result = NULL;
     enum exit_code code;
 
-    (void)json_object_set_new(arguments.args, "invitation", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "invitation", arguments.words[0]);
     if ((code = session_request(session, command, arguments.args, &result)) != EXIT_OK)
         return code;
     invitation = json_object_get(result, "invitation");
@@ -269,7 +269,7 @@ static enum exit_code ask_of_chapter(struct session *session, struct arguments a
         return EXIT_USAGE;
     if (confirm != NULL && !confirm(session, arguments.words[0]))
         return EXIT_FAILED;
-    (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "chapter", arguments.words[0]);
     if ((code = session_request(session, command, arguments.args, &result)) != EXIT_OK)
         return code;
     chapter = json_object_get(result, "chapter");

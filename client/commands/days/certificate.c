@@ -142,9 +142,7 @@ static bool add_dues(const json_t *summary)
         json_t *row = json_array_get(rows, i);
 
         if (json_is_integer(json_object_get(row, "amount")))
-            (void)json_object_set_new(
-                row, "dues",
-                json_string(money_format(json_count(row, "amount"), currency, text)));
+            json_set_text(row, "dues", money_format(json_count(row, "amount"), currency, text));
     }
     return currency[0] != '\0';
 }

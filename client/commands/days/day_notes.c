@@ -88,8 +88,7 @@ void day_note_expired(const struct options *options, const json_t *chapters)
 {
     char note[NOTE_SIZE];
 
-    for (size_t i = 0; i < json_array_size(chapters); i++) {
-        const json_t *chapter = json_array_get(chapters, i);
+    JSON_FOR_EACH (chapter, chapters) {
         const char *counted_by = json_text(chapter, "counted_by");
         const bool left_out = json_count(chapter, "not_billed") != 0;
         const char *key = left_out ? "not_billed" : "lapses_waiting";
@@ -149,9 +148,7 @@ void day_note_elsewhere(const struct options *options, const json_t *rows)
 {
     char note[NOTE_SIZE];
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-
+    JSON_FOR_EACH (row, rows) {
         (void)snprintf(
             note, sizeof note,
             "%s: %lld %s not billed here. A person who joined through HQ is billed only to "
@@ -227,8 +224,8 @@ void day_note_alarms(const struct options *options, const json_t *day)
 
     if (json_array_size(alarms) != 0)
         print_note(options, "these problems affect the count if they exist on the count date:");
-    for (size_t i = 0; i < json_array_size(alarms); i++)
-        alarm_print(options, json_array_get(alarms, i));
+    JSON_FOR_EACH (alarm, alarms)
+        alarm_print(options, alarm);
 }
 
 void day_note_closed_twice(const struct options *options, const json_t *day)

@@ -73,9 +73,7 @@ enum exit_code day_print_review(const struct options *options, const json_t *day
     char why[WHY_SIZE];
     enum exit_code code = EXIT_OK;
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-
+    JSON_FOR_EACH (row, rows) {
         if (options->form != OUTPUT_TEXT)
             report_warning(options, "%s: %s", json_text(row, "chapter"), why_of(row, why));
         table_row_of(table, row);
@@ -89,8 +87,8 @@ enum exit_code day_print_review(const struct options *options, const json_t *day
     if (options->form == OUTPUT_TEXT && json_array_size(rows) != 0) {
         fputs("\nChapters that need a look, with the members and dues in doubt:\n", stdout);
         code = table_print(table);
-        for (size_t i = 0; i < json_array_size(chapters); i++)
-            day_print_class_difference(day, json_array_get(chapters, i));
+        JSON_FOR_EACH (chapter, chapters)
+            day_print_class_difference(day, chapter);
     }
     day_note_alarms(options, day);
     return code;

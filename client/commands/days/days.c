@@ -151,8 +151,8 @@ static enum exit_code print_figures(const struct options *options, const json_t 
     if (detail != BY_REGION) {
         if (options->form == OUTPUT_TEXT && json_count(day, "linked") != 0)
             print_line("Memberships by chapter, %lld in all:", json_count(day, "memberships"));
-        for (size_t i = 0; i < json_array_size(chapters); i++)
-            add_chapter(table, json_array_get(chapters, i));
+        JSON_FOR_EACH (chapter, chapters)
+            add_chapter(table, chapter);
         const enum exit_code code = table_print(table);
 
         if (options->verbose && options->form == OUTPUT_TEXT)
@@ -178,8 +178,8 @@ static enum exit_code print_groups(const struct options *options, const json_t *
 
     if (json_array_size(groups) == 0)
         return EXIT_OK;
-    for (size_t i = 0; i < json_array_size(groups); i++)
-        complete &= !lacks_figures(json_array_get(groups, i));
+    JSON_FOR_EACH (group, groups)
+        complete &= !lacks_figures(group);
     fputc('\n', stdout);
     if (complete)
         print_line("interest groups, not included above: %lld %s",
@@ -307,7 +307,7 @@ static enum exit_code run_days_list(struct session *session, struct arguments ar
 
         (void)json_object_set_new(day, "rates_changed",
                                   json_sprintf("%.10s", json_text(latest, "until")));
-        (void)json_object_set_new(day, "state", json_string(state_of(day)));
+        json_set_text(day, "state", state_of(day));
         (void)json_object_set_new(
             day, "missing", missing != 0 ? json_integer((json_int_t)missing) : json_null());
         if (json_text(day, "opened")[0] == '\0')

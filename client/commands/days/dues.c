@@ -47,9 +47,7 @@ static enum exit_code print_rows(const struct options *options, const json_t *du
     struct table *table = table_new_for(options, columns, COUNT_OF(columns), rows);
     char count[24];
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-
+    JSON_FOR_EACH (row, rows) {
         table_row_of(table, row);
         /* An older daemon gives the numbers of members only as the items. */
         for (size_t kind = 0; kind < 3 && json_object_get(row, "individuals") == NULL; kind++) {
@@ -78,9 +76,9 @@ static enum exit_code print_regions(const struct options *options, const json_t 
     CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
     const json_t *regions = json_object_get(dues, "regions");
 
-    for (size_t i = 0; i < json_array_size(regions); i++) {
-        regions_add_row(options, table, json_array_get(regions, i));
-        add_amount(table, json_array_get(regions, i), json_text(dues, "currency"));
+    JSON_FOR_EACH (region, regions) {
+        regions_add_row(options, table, region);
+        add_amount(table, region, json_text(dues, "currency"));
     }
     return table_print(table);
 }
@@ -113,9 +111,7 @@ static enum exit_code print_items(const struct options *options, const json_t *i
     const char *currency = json_text(dues, "currency");
     char text[MONEY_TEXT_SIZE];
 
-    for (size_t i = 0; i < json_array_size(items); i++) {
-        const json_t *item = json_array_get(items, i);
-
+    JSON_FOR_EACH (item, items) {
         table_row_of(table, item);
         if (json_is_null(json_object_get(item, "kind")))
             table_cell(table, "kind", day_class_label(dues, json_text(item, "name")));
@@ -178,7 +174,7 @@ static enum exit_code run_dues(struct session *session, struct arguments argumen
         (arguments.word_count == 2 && !arguments_code(options, arguments.words[1])))
         return EXIT_USAGE;
     if (arguments.word_count == 2)
-        (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[1]));
+        json_set_text(arguments.args, "chapter", arguments.words[1]);
     if ((code = session_request(session, "dues", arguments.args, &dues)) != EXIT_OK)
         return code;
     if (by_region && !regions_are_sent(options, dues))

@@ -28,7 +28,7 @@ static enum exit_code run_roll_prove(struct session *session, struct arguments a
     if (!arguments_date(options, arguments.words[0], arguments.args) ||
         !arguments_id(options, arguments.words[1]))
         return EXIT_USAGE;
-    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[1]));
+    json_set_text(arguments.args, "id", arguments.words[1]);
     if ((code = session_request(session, "roll.prove", arguments.args, &result)) != EXIT_OK)
         return code;
     if (options->form == OUTPUT_JSON) {

@@ -69,10 +69,9 @@ static void print_array(const struct options *options, struct roll *roll, bool b
         json_auto_t *member = json_mp_read(row.raw);
 
         if (belenios && row.reason != BALLOT)
-            (void)json_object_set_new(member, "left_out", json_string(reasons[row.reason]));
+            json_set_text(member, "left_out", reasons[row.reason]);
         if (roll->all && row.same_mailbox_as != 0)
-            (void)json_object_set_new(member, "same_mailbox_as",
-                                      json_integer((json_int_t)row.same_mailbox_as));
+            json_set_count(member, "same_mailbox_as", row.same_mailbox_as);
         fputs(separator, stdout);
         roll->code =
             report_temporary(options, print_json_part(stdout, member) ? OK : NO_MEMORY);
@@ -90,9 +89,7 @@ static bool report_list(const struct options *options, const json_t *summary)
     json_int_t erased = 0;
     bool complete = true;
 
-    for (size_t i = 0; i < json_array_size(chapters); i++) {
-        const json_t *row = json_array_get(chapters, i);
-
+    JSON_FOR_EACH (row, chapters) {
         signed_count += json_count(row, "signed");
         repeated += json_count(row, "repeated");
         erased += json_count(row, "erased");

@@ -40,9 +40,8 @@ static enum exit_code print_rows(const struct options *options,
 
         hidden |= currency[0] == '\0';
         if (currency[0] != '\0')
-            (void)json_object_set_new(
-                row, "amount",
-                json_string(money_format(json_count(row, "amount"), currency, text)));
+            json_set_text(row, "amount",
+                          money_format(json_count(row, "amount"), currency, text));
     }
     code = table_print_objects(options, columns, count, rows);
     if (hidden)

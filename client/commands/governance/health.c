@@ -28,9 +28,9 @@ static void join_seats(json_t *object, const char *key)
     json_auto_t *seats = json_incref(json_object_get(object, key));
 
     if (json_is_array(seats))
-        (void)json_object_set_new(object, key, json_string(""));
-    for (size_t i = 0; i < json_array_size(seats); i++)
-        append(object, key, ",", json_string_value(json_array_get(seats, i)));
+        json_set_text(object, key, "");
+    JSON_FOR_EACH (seat, seats)
+        append(object, key, ",", json_string_value(seat));
 }
 
 static void split_seats(json_t *object, const char *key)
@@ -72,8 +72,8 @@ static void gather_remedies(json_t *chapter)
 {
     const json_t *rules = json_object_get(chapter, "rules");
 
-    for (size_t i = 0; i < json_array_size(rules); i++)
-        append(chapter, "remedy", "; ", json_text(json_array_get(rules, i), "remedy"));
+    JSON_FOR_EACH (rule, rules)
+        append(chapter, "remedy", "; ", json_text(rule, "remedy"));
 }
 
 static size_t add_rows(struct table *table, const json_t *chapters, const char *state,
@@ -191,7 +191,7 @@ static enum exit_code run_health(struct session *session, struct arguments argum
         (arguments.word_count == 1 && !arguments_code(options, arguments.words[0])))
         return EXIT_USAGE;
     if (arguments.word_count == 1)
-        (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
+        json_set_text(arguments.args, "chapter", arguments.words[0]);
     if ((code = session_request(session, "health", arguments.args, &result)) != EXIT_OK)
         return code;
     chapters = json_object_get(result, "health");

@@ -22,8 +22,8 @@ static const struct table_column columns[] = { { "CHAPTER", "chapter", NULL, 0, 
 
 static bool has_revoked_chapter(const json_t *offices)
 {
-    for (size_t i = 0; i < json_array_size(offices); i++)
-        if (json_flag(json_array_get(offices, i), "chapter_revoked"))
+    JSON_FOR_EACH (office, offices)
+        if (json_flag(office, "chapter_revoked"))
             return true;
     return false;
 }
@@ -103,7 +103,7 @@ static enum exit_code run_offices_end(struct session *session, struct arguments 
 
     if (!arguments_id_of(options, arguments.words[0], LISTED_BY))
         return EXIT_USAGE;
-    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "id", arguments.words[0]);
     return answer_change(session, "offices.end", arguments.args, "office",
                          json_object_get(arguments.args, "ends") == NULL ? "ended" : "changed");
 }

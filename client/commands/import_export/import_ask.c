@@ -55,10 +55,10 @@ static void print_option(const char *line)
 
 static void print_choices(const json_t *choices)
 {
-    for (size_t i = 0; i < json_array_size(choices); i++) {
-        print_wrapped_error("  - ", json_text(json_array_get(choices, i), "label"));
+    JSON_FOR_EACH (choice, choices) {
+        print_wrapped_error("  - ", json_text(choice, "label"));
         fputs("     ", stderr);
-        print_option(json_text(json_array_get(choices, i), "answer"));
+        print_option(json_text(choice, "answer"));
         fputc('\n', stderr);
     }
 }
@@ -250,9 +250,8 @@ static json_t *identity_of(const json_t *question)
     json_t *identity =
         json_pack("[s, s]", json_text(question, "code"), json_text(question, "column"));
 
-    for (size_t i = 0; i < json_array_size(choices); i++)
-        (void)json_array_append(identity,
-                                json_object_get(json_array_get(choices, i), "answer"));
+    JSON_FOR_EACH (choice, choices)
+        (void)json_array_append(identity, json_object_get(choice, "answer"));
     return identity;
 }
 
@@ -449,9 +448,7 @@ static enum reply prompt_classes(struct dialog *dialog, const json_t *question)
 static bool can_prompt(const struct options *options, const struct dialog *dialog,
                        const json_t *questions)
 {
-    for (size_t i = 0; i < json_array_size(questions); i++) {
-        const json_t *question = json_array_get(questions, i);
-
+    JSON_FOR_EACH (question, questions) {
         if (!is_blocking(question))
             continue;
         if (json_array_size(json_object_get(question, "choices")) == 0)
@@ -477,8 +474,7 @@ static bool is_local(const struct dialog *dialog)
 /* Ask one round of questions.  Return false if the user gives up. */
 static bool prompt_all(struct dialog *dialog, const json_t *questions)
 {
-    for (size_t i = 0; i < json_array_size(questions); i++) {
-        const json_t *question = json_array_get(questions, i);
+    JSON_FOR_EACH (question, questions) {
         enum reply reply;
 
         if (!is_blocking(question) &&

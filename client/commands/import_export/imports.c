@@ -97,9 +97,7 @@ static void take_page(const struct options *options, const json_t *page,
     undoing->removed += json_count(page, "removed");
     undoing->import = json_count(page, "import");
     undoing->done += json_count(page, "done");
-    for (size_t i = 0; i < json_array_size(left); i++) {
-        const json_t *one = json_array_get(left, i);
-
+    JSON_FOR_EACH (one, left) {
         if (options->form != OUTPUT_JSON) {
             print_left(one);
         } else {
@@ -146,7 +144,7 @@ static enum exit_code run_import_undo(struct session *session, struct arguments 
                      arguments.words[0]);
         return EXIT_USAGE;
     }
-    (void)json_object_set_new(arguments.args, "import", json_integer((json_int_t)number));
+    json_set_count(arguments.args, "import", number);
     while (pages_next(&pages))
         take_page(options, pages.reply, &undoing);
     if (pages.code != EXIT_OK)
@@ -184,7 +182,7 @@ static enum exit_code run_members_restore(struct session *session, struct argume
 
     if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
-    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "id", arguments.words[0]);
     json_auto_t *ops = json_pack("[O]", arguments.args);
     (void)warnings_report_mirror(session, ops);
     code = session_request(session, "members.restore", arguments.args, &result);

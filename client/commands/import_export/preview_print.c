@@ -256,14 +256,11 @@ void preview_print_columns(const json_t *preview, bool verbose)
 void preview_print_rows(const json_t *preview)
 {
     const json_t *rows = json_object_get(preview, "rows");
-    const json_t *row;
-    size_t at;
 
     if (json_array_size(rows) == 0)
         return;
     print_line("Examples of members as they will be stored:");
-    json_array_foreach(rows, at, row)
-    {
+    JSON_FOR_EACH (row, rows) {
         json_t *fields = json_object_get(row, "fields");
         size_t left = json_object_size(fields);
         json_auto_t *place = json_copy((json_t *)row);

@@ -52,9 +52,9 @@ static void print_settings(const json_t *source)
                every_s / (hours ? 3600 : 60), hours ? "h" : "m",
                absent[0] == '\0' ? "" : " --absent ", absent, json_text(source, "mode"),
                json_count(source, "timeout_seconds"));
-    for (size_t i = 0; i < json_array_size(answers); i++)
-        if (json_is_string(json_array_get(answers, i)))
-            print_wrapped("answer:      ", json_string_value(json_array_get(answers, i)));
+    JSON_FOR_EACH (answer, answers)
+        if (json_is_string(answer))
+            print_wrapped("answer:      ", json_string_value(answer));
 }
 
 static void print_state(const struct options *options, const json_t *source)

@@ -310,8 +310,6 @@ static enum exit_code undo_change(struct session *session, const json_t *change)
                                   json_text(change, "time"));
     json_auto_t *left = json_array();
     json_int_t done = 0;
-    const json_t *member;
-    size_t at;
 
     for (bool more = true; more;) {
         json_auto_t *reply = NULL;
@@ -329,8 +327,7 @@ static enum exit_code undo_change(struct session *session, const json_t *change)
         print_json(stdout, outcome);
     else
         print_line("pending again: %lld", done);
-    json_array_foreach(left, at, member)
-    {
+    JSON_FOR_EACH (member, left) {
         report_warning(options, "not undone for %s: %s", json_text(member, "id"),
                        json_text(member, "reason"));
     }
@@ -341,12 +338,9 @@ static enum exit_code undo_latest(struct session *session)
 {
     json_auto_t *args = json_object();
     CLEANUP(pages_done) struct pages pages = pages_of(session, "bulk.list", args);
-    const json_t *change;
-    size_t at;
 
     while (pages_next(&pages))
-        json_array_foreach(json_object_get(pages.reply, "changes"), at, change)
-        {
+        JSON_FOR_EACH (change, json_object_get(pages.reply, "changes")) {
             if (strcmp(json_text(change, "kind"), "edit") == 0 &&
                 is_answer(json_text(change, "name")) && json_flag(change, "undoable"))
                 return undo_change(session, change);
@@ -404,7 +398,6 @@ static enum exit_code run_members_applications(struct session *session,
         return EXIT_USAGE;
     }
     for (int i = 1; i < arguments.word_count && !all; i++) {
-
         if (!arguments_id(options, arguments.words[i]))
             return EXIT_USAGE;
         (void)json_array_append_new(waiting.ids, json_string(arguments.words[i]));

@@ -121,8 +121,7 @@ static enum exit_code keep_all(struct session *session, const char *id, const js
     json_auto_t *said =
         json_pack("{s:s, s:I}", "id", id, "kept", (json_int_t)json_array_size(members));
 
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const json_t *member = json_array_get(members, i);
+    JSON_FOR_EACH (member, members) {
         json_auto_t *args = json_pack("{s:s, s:s}", "chapter", json_text(member, "chapter"),
                                       "id", json_text(member, "id"));
         json_auto_t *result = NULL;
@@ -146,8 +145,8 @@ static enum exit_code keep(struct session *session, struct list *chosen, const c
         json_auto_t *person = next_person(chosen, &next);
         const json_t *members = json_object_get(person, "members");
 
-        for (size_t k = 0; k < json_array_size(members); k++)
-            if (strcasecmp(json_text(json_array_get(members, k), "id"), id) == 0)
+        JSON_FOR_EACH (member, members)
+            if (strcasecmp(json_text(member, "id"), id) == 0)
                 return keep_all(session, id, members);
     }
     if (chosen->code != EXIT_OK)

@@ -18,8 +18,7 @@ static void print_remains(const json_t *report, bool in_nodes, const char *headi
 {
     const json_t *remains = json_object_get(report, "remains");
 
-    for (size_t i = 0; i < json_array_size(remains); i++) {
-        const json_t *remain = json_array_get(remains, i);
+    JSON_FOR_EACH (remain, remains) {
         const char *kind = json_text(remain, "kind");
 
         if (json_flag(remain, "in_nodes") != in_nodes || strcmp(kind, "node") == 0 ||
@@ -107,7 +106,7 @@ static enum exit_code run_members_erase(struct session *session, struct argument
         return EXIT_FAILED;
     wait_ms = json_count(arguments.args, "wait");
     (void)json_object_del(arguments.args, "wait");
-    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "id", arguments.words[0]);
     for (json_int_t waited_ms = 0;; waited_ms += CONFIRMATIONS_POLL_MS) {
         json_decref(report);
         report = NULL;

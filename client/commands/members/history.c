@@ -95,9 +95,7 @@ static const char *dissolved_chapter(const json_t *report)
 {
     const json_t *memberships = json_object_get(report, "memberships");
 
-    for (size_t i = 0; i < json_array_size(memberships); i++) {
-        const json_t *membership = json_array_get(memberships, i);
-
+    JSON_FOR_EACH (membership, memberships) {
         if (is_set(membership, "dissolved") &&
             json_has_text(membership, "id", json_text(report, "id")))
             return json_text(membership, "chapter");
@@ -179,9 +177,7 @@ static void print_current(const json_t *report)
     for (size_t tier = 0; tier < COUNT_OF(tiers); tier++) {
         size_t count = 0;
 
-        for (size_t i = 0; i < json_array_size(fields); i++) {
-            const json_t *field = json_array_get(fields, i);
-
+        JSON_FOR_EACH (field, fields) {
             if (!json_has_text(field, "tier", tiers[tier].tier))
                 continue;
             if (count++ == 0)
@@ -240,8 +236,8 @@ static void print_change(const json_t *change)
         print_line("    Later changes are missing from the history, and may be included here.");
     if (json_has_text(change, "op", "edit") && json_array_size(fields) == 0)
         print_line("    All values stayed the same.");
-    for (size_t i = 0; i < json_array_size(fields); i++)
-        print_difference(json_array_get(fields, i));
+    JSON_FOR_EACH (field, fields)
+        print_difference(field);
 }
 
 static void print_transfer(const json_t *transfer)
@@ -331,8 +327,8 @@ static void print_lists(const json_t *report)
         print_heading(lists[i].heading);
         if (json_array_size(items) == 0)
             print_line("  None.");
-        for (size_t at = 0; at < json_array_size(items); at++)
-            lists[i].print(json_array_get(items, at));
+        JSON_FOR_EACH (item, items)
+            lists[i].print(item);
     }
 }
 
@@ -366,9 +362,7 @@ static void advise(const struct options *options, const json_t *report)
 {
     const json_t *memberships = json_object_get(report, "memberships");
 
-    for (size_t i = 0; i < json_array_size(memberships); i++) {
-        const json_t *membership = json_array_get(memberships, i);
-
+    JSON_FOR_EACH (membership, memberships) {
         if (json_has_text(membership, "chapter", json_text(report, "node")))
             report_notice(options,
                           "This chapter also knows the person under another id. For a complete "
@@ -403,7 +397,7 @@ static enum exit_code run_members_history(struct session *session, struct argume
 
     if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
-    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "id", arguments.words[0]);
     if ((code = fetch(session, arguments.args, report)) != EXIT_OK)
         return code;
     if (options->form == OUTPUT_JSON)

@@ -102,11 +102,11 @@ static enum exit_code stream(struct session *session, json_t *args, bool follow,
 
         if (code != EXIT_OK)
             return code;
-        for (size_t i = 0; i < json_array_size(changes); i++)
+        JSON_FOR_EACH (change, changes)
             if (held != NULL)
-                list_add(held, json_array_get(changes, i));
+                list_add(held, change);
             else
-                print_one(session_options(session), json_array_get(changes, i));
+                print_one(session_options(session), change);
         if (held != NULL && held->code != EXIT_OK)
             return held->code;
         (void)fflush(stdout);

@@ -68,9 +68,9 @@ static enum exit_code fetch(struct list *members, json_t *args, json_int_t limit
     while (!*more && members->code == EXIT_OK && pages_next(&pages)) {
         const json_t *rows = json_object_get(pages.reply, "members");
 
-        for (size_t i = 0; i < json_array_size(rows); i++)
+        JSON_FOR_EACH (row, rows)
             if (members->count < (uint64_t)limit)
-                list_add(members, json_array_get(rows, i));
+                list_add(members, row);
             else
                 *more = true;
     }
@@ -122,11 +122,7 @@ static void removed_hint(const struct options *options, const json_t *args)
  * showed an expiry date.  The value is null once one did. */
 static void note_dates_seen(const json_t *page, json_t *undated)
 {
-    const json_t *seen;
-    size_t at;
-
-    json_array_foreach(json_object_get(page, "dates_seen"), at, seen)
-    {
+    JSON_FOR_EACH (seen, json_object_get(page, "dates_seen")) {
         const char *chapter = json_text(seen, "chapter");
         const bool shows =
             json_count(seen, "dated") != 0 || json_is_null(json_object_get(undated, chapter));
@@ -158,11 +154,7 @@ static void warn_of_undated(const struct options *options, json_t *undated)
 /* Name each revoked chapter once.  `named` is the set of those that earlier pages had. */
 static void warn_of_revoked(const struct options *options, const json_t *page, json_t *named)
 {
-    const json_t *revoked;
-    size_t at;
-
-    json_array_foreach(json_object_get(page, "revoked"), at, revoked)
-    {
+    JSON_FOR_EACH (revoked, json_object_get(page, "revoked")) {
         const char *chapter = json_text(revoked, "chapter");
 
         if (json_object_get(named, chapter) != NULL)
@@ -313,7 +305,7 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
     pages.newer = "by";
     pages.rows_key = "members";
     if (is_long)
-        (void)json_object_set_new(args, "by", json_string("id"));
+        json_set_text(args, "by", "id");
     else
         list.seen = json_object();
     /* Request one extra member to find out whether there are more. */

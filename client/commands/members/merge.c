@@ -66,12 +66,9 @@ static enum exit_code find_merge(struct session *session, const char *keep, cons
 {
     json_auto_t *args = json_object();
     CLEANUP(pages_done) struct pages pages = pages_of(session, "bulk.list", args);
-    const json_t *change;
-    size_t i;
 
     while (pages_next(&pages))
-        json_array_foreach(json_object_get(pages.reply, "changes"), i, change)
-        {
+        JSON_FOR_EACH (change, json_object_get(pages.reply, "changes")) {
             if (strcasecmp(json_text(change, "keep"), keep) != 0 ||
                 strcasecmp(json_text(change, "other"), other) != 0)
                 continue;
@@ -93,9 +90,7 @@ static enum exit_code undo(struct session *session, const char *keep, const char
     const struct options *options = session_options(session);
     json_auto_t *args = NULL;
     json_auto_t *reply = NULL;
-    const json_t *left;
     enum exit_code code;
-    size_t i;
 
     if ((code = find_merge(session, keep, other, &args)) != EXIT_OK ||
         (code = session_request(session, "bulk.undo", args, &reply)) != EXIT_OK)
@@ -104,8 +99,7 @@ static enum exit_code undo(struct session *session, const char *keep, const char
         print_json(stdout, reply);
     else if (!options->quiet)
         print_line("undid the merge: %s is a separate member again", other);
-    json_array_foreach(json_object_get(reply, "left"), i, left)
-    {
+    JSON_FOR_EACH (left, json_object_get(reply, "left")) {
         report_warning(options, "not undone for %s: %s %s", json_text(left, "id"),
                        json_text(left, "field"), json_text(left, "reason"));
     }

@@ -67,8 +67,8 @@ static enum exit_code exit_code_of(const json_t *results)
 {
     size_t refused = 0;
 
-    for (size_t i = 0; i < json_array_size(results); i++)
-        refused += !json_flag(json_array_get(results, i), "ok");
+    JSON_FOR_EACH (result, results)
+        refused += !json_flag(result, "ok");
     if (refused == 0)
         return EXIT_OK;
     return refused == json_array_size(results) ? EXIT_FAILED : EXIT_DIFFERENCES;

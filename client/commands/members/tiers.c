@@ -242,7 +242,7 @@ static enum exit_code run_tiers_preset(struct session *session, struct arguments
     minimal = strcmp(arguments.words[0], "minimal") == 0;
     if ((code = session_request(session, "tiers.list", arguments.args, &before)) != EXIT_OK)
         return code;
-    (void)json_object_set_new(arguments.args, "name", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "name", arguments.words[0]);
     if ((code = session_request(session, "tiers.preset", arguments.args, &after)) != EXIT_OK)
         return code;
     changes = changes_of(before, after);
@@ -296,7 +296,7 @@ static enum exit_code run_who_sees(struct session *session, struct arguments arg
 
     if (!arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
-    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "id", arguments.words[0]);
     code = session_request(session, "members.who_sees", arguments.args, &result);
     if (code != EXIT_OK)
         return code;

@@ -29,8 +29,8 @@ static const char *nearest_field(const json_t *preview, const char *name)
     size_t count = 0;
     const struct field_rule *rules = field_rules(&count);
 
-    for (size_t i = 0; i < json_array_size(fields); i++)
-        words_offer(&suggestion, json_text(json_array_get(fields, i), "field"));
+    JSON_FOR_EACH (field, fields)
+        words_offer(&suggestion, json_text(field, "field"));
     for (size_t i = 0; i < count; i++)
         words_offer(&suggestion, rules[i].name);
     return suggestion.best;
@@ -76,9 +76,7 @@ static size_t show_fields(const struct options *options, bool is_result, const j
     char line[LINE_SIZE];
     size_t count = 0;
 
-    for (size_t i = 0; i < json_array_size(fields); i++) {
-        const json_t *field = json_array_get(fields, i);
-
+    JSON_FOR_EACH (field, fields) {
         if (json_flag(field, "sent") != sent)
             continue;
         if (count++ == 0)
@@ -200,7 +198,7 @@ static enum exit_code conclude(const struct options *options, json_t *total, con
 
     (void)json_object_del(total, "without_known");
     (void)json_object_set_new(total, "dry_run", json_boolean(dry_run));
-    (void)json_object_set_new(total, "to", json_string(to));
+    json_set_text(total, "to", to);
     if (options->form == OUTPUT_JSON)
         print_json(stdout, total);
     else if (dry_run)
@@ -315,6 +313,6 @@ static enum exit_code run_members_transfer(struct session *session, struct argum
     if (dry_run || arguments.word_count != 1)
         return offer_many(session, arguments.args, dry_run);
     (void)json_object_del(arguments.args, "ids");
-    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "id", arguments.words[0]);
     return offer_one(session, arguments.args);
 }

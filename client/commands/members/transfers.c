@@ -121,7 +121,7 @@ static enum exit_code answer(struct session *session, json_t *args, const char *
                      "--from and --to go with \"all\", and not with an ID");
         return EXIT_USAGE;
     }
-    (void)json_object_set_new(args, "id", json_string(which));
+    json_set_text(args, "id", which);
     return answer_change(session, "transfers.answer", args, "transfer", done);
 }
 
@@ -167,7 +167,7 @@ static enum exit_code run_members_transfers(struct session *session, struct argu
     for (size_t i = 0; arguments.word_count == 2 && i < COUNT_OF(answers); i++) {
         if (strcmp(arguments.words[0], answers[i].word) != 0)
             continue;
-        (void)json_object_set_new(arguments.args, "answer", json_string(answers[i].word));
+        json_set_text(arguments.args, "answer", answers[i].word);
         return answer(session, arguments.args, arguments.words[1], answers[i].done);
     }
     report_error(

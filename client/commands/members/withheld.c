@@ -67,11 +67,11 @@ static void count_members(const json_t *members, const char *by, json_t *groups)
 {
     const bool by_month = strcmp(by, "month") == 0;
 
-    for (size_t i = 0; i < json_array_size(members); i++) {
+    JSON_FOR_EACH (member, members) {
         char key[CODE_SIZE];
 
         (void)snprintf(key, by_month ? sizeof "YYYY-MM" : sizeof key, "%s",
-                       json_text(json_array_get(members, i), by_month ? "joined" : by));
+                       json_text(member, by_month ? "joined" : by));
         (void)json_object_set_new(groups, key, json_integer(json_count(groups, key) + 1));
     }
 }
@@ -92,7 +92,7 @@ static enum exit_code count_pages(struct session *session, json_t *args, const c
     const struct options *options = session_options(session);
     CLEANUP(pages_done) struct pages pages = pages_of(session, "members.list", args);
 
-    (void)json_object_set_new(args, "by", json_string("id")); /* count each member once */
+    json_set_text(args, "by", "id"); /* count each member once */
     pages.newer = "by";
     while (pages_next(&pages)) {
         warn_if_incomplete(options, pages.reply);
@@ -116,7 +116,7 @@ static enum exit_code count_classes(struct session *session, json_t *args, json_
         const char *name = last ? "none" : json_text(json_array_get(rows, i), "name");
         json_auto_t *reply = NULL;
 
-        (void)json_object_set_new(args, "class", json_string(name));
+        json_set_text(args, "class", name);
         code = session_request(session, "members.find", args, &reply);
         const bool total = json_object_get(args, "chapter") == NULL &&
                            json_object_get(reply, "counted") != NULL;
@@ -225,10 +225,9 @@ static enum exit_code run_members_count(struct session *session, struct argument
     const bool is_hq = strcmp(json_text(json_object_get(status, "node"), "role"), "hq") == 0;
     char stale[256] = "";
 
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        if (strcmp(json_text(json_array_get(feeds, i), "state"), "stale") == 0)
-            text_add_item(stale, sizeof stale, ", ",
-                          json_text(json_array_get(feeds, i), "chapter"));
+    JSON_FOR_EACH (feed, feeds)
+        if (strcmp(json_text(feed, "state"), "stale") == 0)
+            text_add_item(stale, sizeof stale, ", ", json_text(feed, "chapter"));
     if (status != NULL && chapter == NULL && !is_hq)
         report_warning(options, "this counts only this chapter. HQ can count all by class.");
     else if (stale[0] != '\0')
@@ -236,7 +235,7 @@ static enum exit_code run_members_count(struct session *session, struct argument
     if (strcmp(by, "chapter") == 0)
         (void)json_object_set_new(groups, chapter, json_integer(0));
     (void)json_object_del(arguments.args, "by");
-    (void)json_object_set_new(arguments.args, "status", json_string("active"));
+    json_set_text(arguments.args, "status", "active");
     code = by_class ? count_classes(session, arguments.args, groups)
                     : count_pages(session, arguments.args, by, groups);
     return code == EXIT_OK

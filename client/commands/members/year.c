@@ -24,8 +24,6 @@ static void print_year(const struct options *options, const json_t *year)
 {
     const char *ends = json_text(year, "ends");
     const char *suggested = json_text(year, "suggested_ends");
-    const json_t *day;
-    size_t at;
 
     print_line("Memberships end on: %s%s", ends[0] != '\0' ? ends : "no common day",
                origin_of(year, "ends_from"));
@@ -44,8 +42,7 @@ static void print_year(const struct options *options, const json_t *year)
             "Linked members pay: HQ if they have an end date there, or else this chapter");
     if (ends[0] != '\0')
         print_line("A new member gets:  %s", json_text(year, "proposed"));
-    json_array_foreach(json_object_get(year, "count_dates"), at, day)
-    {
+    JSON_FOR_EACH (day, json_object_get(year, "count_dates")) {
         print_line(
             "Count date %s: %lld %s will have expired, of which %lld will still be active",
             json_text(day, "date"), json_count(day, "expired"),

@@ -98,10 +98,9 @@ static void look_behind(struct check *check, const json_t *feeds)
     char remedy[64];
     enum state state;
 
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        if (json_count(json_array_get(feeds, i), "behind_seconds") > seconds &&
-            !is_arriving(json_array_get(feeds, i))) {
-            worst = json_array_get(feeds, i);
+    JSON_FOR_EACH (feed, feeds)
+        if (json_count(feed, "behind_seconds") > seconds && !is_arriving(feed)) {
+            worst = feed;
             seconds = json_count(worst, "behind_seconds");
         }
     if ((state = measure_delay(check, "behind", seconds)) == STATE_OK)
@@ -141,8 +140,7 @@ static void look_silence(struct check *check, const json_t *node, const json_t *
     char text[128];
     enum state state;
 
-    for (size_t i = 0; i < json_array_size(peers); i++) {
-        const json_t *peer = json_array_get(peers, i);
+    JSON_FOR_EACH (peer, peers) {
         const json_t *seen = json_object_get(peer, "last_seen_seconds");
         const bool up = strcmp(json_text(peer, "state"), "up") == 0;
 
@@ -178,8 +176,7 @@ static void look_silence(struct check *check, const json_t *node, const json_t *
 /* Turn alarms into findings.  An alarm without a level counts as a warning. */
 static void look_alarms(struct check *check, const json_t *alarms)
 {
-    for (size_t i = 0; i < json_array_size(alarms); i++) {
-        const json_t *alarm = json_array_get(alarms, i);
+    JSON_FOR_EACH (alarm, alarms) {
         const char *level = json_text(alarm, "level");
 
         if (strcmp(level, "passing") != 0)
@@ -191,9 +188,7 @@ static void look_alarms(struct check *check, const json_t *alarms)
 
 static void look_notices(struct check *check, const json_t *notices)
 {
-    for (size_t i = 0; i < json_array_size(notices); i++) {
-        const json_t *notice = json_array_get(notices, i);
-
+    JSON_FOR_EACH (notice, notices) {
         if (strcmp(json_text(notice, "code"), "chapters-silent") == 0)
             find(check, STATE_WARNING, json_text(notice, "text"), json_text(notice, "remedy"));
     }
@@ -208,9 +203,7 @@ static void look_node(struct check *check, const json_t *node, const json_t *fee
         find(check, STATE_CRITICAL,
              "this node is quarantined, so other nodes reject its changes",
              "chapterctl status");
-    for (size_t i = 0; i < json_array_size(feeds); i++) {
-        const json_t *feed = json_array_get(feeds, i);
-
+    JSON_FOR_EACH (feed, feeds) {
         if (strcmp(json_text(feed, "chapter"), code) == 0 &&
             strcmp(json_text(feed, "state"), "forked") == 0)
             find(check, STATE_CRITICAL,
@@ -252,9 +245,9 @@ static void look(struct check *check, const json_t *status)
     size_t heard = 0; /* those that `status` shows as current */
     char text[128];
 
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        heard += strcmp(json_text(json_array_get(feeds, i), "state"), "current") == 0 &&
-                 json_text(json_array_get(feeds, i), "silent_since")[0] == '\0';
+    JSON_FOR_EACH (feed, feeds)
+        heard += strcmp(json_text(feed, "state"), "current") == 0 &&
+                 json_text(feed, "silent_since")[0] == '\0';
     look_behind(check, feeds);
     look_at_hq(check, node);
     look_silence(check, node, json_object_get(status, "peers"), feeds);
@@ -286,8 +279,7 @@ static char *tell(const struct check *check)
     if (writer == NULL)
         return NULL;
     for (int state = (int)check->state; state >= (check->state == STATE_OK ? 0 : 1); state--)
-        for (size_t i = 0; i < json_array_size(check->findings[state]); i++) {
-            const json_t *finding = json_array_get(check->findings[state], i);
+        JSON_FOR_EACH (finding, check->findings[state]) {
             const char *remedy = json_text(finding, "remedy");
 
             if (told == FINDINGS_TOLD) {

@@ -79,9 +79,7 @@ static void print_wrong(const char *file, const json_t *result)
     const json_int_t more =
         json_count(result, "wrong_count") - (json_int_t)json_array_size(wrong);
 
-    for (size_t i = 0; i < json_array_size(wrong); i++) {
-        const json_t *row = json_array_get(wrong, i);
-
+    JSON_FOR_EACH (row, wrong) {
         print_line("%s:%lld: %s", file, json_count(row, "line"), json_text(row, "error"));
         print_wrapped("  try: ", json_text(row, "remedy"));
     }
@@ -93,8 +91,7 @@ static void print_changes(const json_t *result, bool reloaded)
 {
     const json_t *changes = json_object_get(result, "changes");
 
-    for (size_t i = 0; i < json_array_size(changes); i++) {
-        const json_t *row = json_array_get(changes, i);
+    JSON_FOR_EACH (row, changes) {
         const bool restart = json_flag(row, "restart");
         const char *when = reloaded ? "applied" : "run chapterctl config reload to apply it";
 
@@ -119,7 +116,7 @@ static enum exit_code print_report(const struct options *options, const char *fi
     if (file == NULL)
         file = json_text(result, "file");
     else
-        (void)json_object_set_new(result, "file", json_string(file));
+        json_set_text(result, "file", file);
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else if (options->form == OUTPUT_CSV)

@@ -164,7 +164,7 @@ static json_t *ask(struct session *session, const char *command, const char *cha
     json_t *part = json_null();
 
     if (chapter != NULL)
-        (void)json_object_set_new(args, "chapter", json_string(chapter));
+        json_set_text(args, "chapter", chapter);
     if (session_request(session, command, args, &result) == EXIT_OK)
         part = clean("", result);
     json_decref(result);
@@ -199,18 +199,15 @@ static json_t *system_part(const char *dir)
     json_t *part = json_object();
 
     if (uname(&names) == 0) {
-        (void)json_object_set_new(part, "kernel", json_string(names.release));
-        (void)json_object_set_new(part, "machine", json_string(names.machine));
+        json_set_text(part, "kernel", names.release);
+        json_set_text(part, "machine", names.machine);
     }
     (void)json_object_set_new(part, "distribution", distribution());
     (void)json_object_set_new(part, "processors", json_integer(sysconf(_SC_NPROCESSORS_ONLN)));
-    (void)json_object_set_new(
-        part, "memory_bytes",
-        json_integer((json_int_t)sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGE_SIZE)));
+    json_set_count(part, "memory_bytes",
+                   (uint64_t)sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGE_SIZE));
     if (dir[0] != '\0' && statvfs(dir, &disk) == 0)
-        (void)json_object_set_new(
-            part, "free_bytes",
-            json_integer((json_int_t)disk.f_bavail * (json_int_t)disk.f_frsize));
+        json_set_count(part, "free_bytes", (uint64_t)disk.f_bavail * disk.f_frsize);
     return part;
 }
 
@@ -219,9 +216,8 @@ static json_t *causes_part(struct session *session, const json_t *status)
     const json_t *feeds = json_object_get(status, "feeds");
     json_t *part = json_array();
 
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        (void)json_array_append_new(
-            part, ask(session, "explain", json_text(json_array_get(feeds, i), "chapter")));
+    JSON_FOR_EACH (feed, feeds)
+        (void)json_array_append_new(part, ask(session, "explain", json_text(feed, "chapter")));
     return part;
 }
 
@@ -249,13 +245,13 @@ static json_t *collect(const struct options *options, bool reachable)
     json_t *versions;
 
     time_format((int64_t)time(NULL), now);
-    (void)json_object_set_new(report, "report", json_string("chapterd troubleshooting report"));
-    (void)json_object_set_new(report, "written", json_string(now));
-#define PART_ROW(part, text) (void)json_object_set_new(contents, #part, json_string(text));
+    json_set_text(report, "report", "chapterd troubleshooting report");
+    json_set_text(report, "written", now);
+#define PART_ROW(part, text) json_set_text(contents, #part, text);
     PART_TABLE(PART_ROW)
 #undef PART_ROW
     (void)json_object_set_new(report, "contents", contents);
-    (void)json_object_set_new(report, "without", json_string(without));
+    json_set_text(report, "without", without);
     silent.silent = true;
     if (reachable && session_open(&silent, &session) == OK) {
         session_extend_timeout(session, ASK_SECONDS);
@@ -264,7 +260,7 @@ static json_t *collect(const struct options *options, bool reachable)
     versions = session != NULL ? ask(session, "version", NULL) : json_null();
     if (!json_is_object(versions))
         versions = json_object();
-    (void)json_object_set_new(versions, "chapterctl", json_string(CHAPTERD_VERSION));
+    json_set_text(versions, "chapterctl", CHAPTERD_VERSION);
     (void)json_object_set_new(report, "versions", versions);
     (void)json_object_set_new(report, "system", system_part(dir));
     if (session == NULL)

@@ -71,7 +71,7 @@ static enum exit_code run_backup(struct session *session, struct arguments argum
         return EXIT_USAGE;
     }
     if (named)
-        (void)json_object_set_new(arguments.args, "file", json_string(path));
+        json_set_text(arguments.args, "file", path);
     code = ask(session, "backup", &arguments, &result);
     if (code == EXIT_OK && options->form == OUTPUT_TEXT && json_count(result, "bytes") == 0) {
         report_notice(options, "No automatic backup is due.");

@@ -125,7 +125,7 @@ static enum exit_code run_keys_backup(struct session *session, struct arguments 
     age_key_make(&key);
     const bool shown = show(options, &output, &key);
 
-    (void)json_object_set_new(arguments.args, "recipient", json_string(key.recipient));
+    json_set_text(arguments.args, "recipient", key.recipient);
     sodium_memzero(&key, sizeof key);
     if (!shown)
         return report_not_shown(options);

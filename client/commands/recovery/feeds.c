@@ -356,8 +356,8 @@ static enum exit_code print_imported(const struct options *options, const char *
     json_auto_t *result = NULL;
 
     time_format((int64_t)file->written, written);
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const char *outcome = json_text(json_array_get(rows, i), "outcome");
+    JSON_FOR_EACH (row, rows) {
+        const char *outcome = json_text(row, "outcome");
 
         applied += strcmp(outcome, "applied") == 0;
         if (strcmp(outcome, "refused") == 0 || strcmp(outcome, "busy") == 0 ||

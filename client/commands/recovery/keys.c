@@ -95,7 +95,7 @@ static bool read_recovery(const struct options *options, json_t *args)
         return false;
     }
     line[strcspn(line, "\r\n")] = '\0';
-    (void)json_object_set_new(args, "recovery", json_string(line));
+    json_set_text(args, "recovery", line);
     memset(line, 0, sizeof line);
     return true;
 }

@@ -64,7 +64,7 @@ static enum exit_code decide(struct session *session, struct arguments arguments
     if (strcmp(arguments.words[0], "all") != 0) {
         if (!arguments_id(options, arguments.words[0]))
             return EXIT_USAGE;
-        (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+        json_set_text(arguments.args, "id", arguments.words[0]);
     }
     if ((code = session_request(session, command, arguments.args, &result)) != EXIT_OK)
         return code;

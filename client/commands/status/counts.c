@@ -132,8 +132,8 @@ static void print_totals(const json_t *counts)
 
 static bool has_code(const json_t *codes, const json_t *row)
 {
-    for (size_t i = 0; i < json_array_size(codes); i++)
-        if (json_equal(json_array_get(codes, i), json_object_get(row, "key")))
+    JSON_FOR_EACH (code, codes)
+        if (json_equal(code, json_object_get(row, "key")))
             return true;
     return false;
 }
@@ -170,8 +170,7 @@ static enum exit_code print_rows(const struct options *options, const json_t *co
                          has_code(json_object_get(counts, "stale_lists"), row)))
             (void)json_object_set_new(row, "stale", json_true());
         if (json_text(row, "key")[0] == '\0')
-            (void)json_object_set_new(row, "key",
-                                      json_string(regions ? NO_REGION : "(unknown)"));
+            json_set_text(row, "key", regions ? NO_REGION : "(unknown)");
         if (json_count(row, "members") + json_count(row, "memberships") != 0)
             (void)json_array_append(shown, row);
     }
@@ -191,8 +190,8 @@ static enum exit_code print_csv(const struct options *options, const json_t *cou
     char text[SENTENCE_SIZE];
     bool linked = json_count(counts, "linked") != 0;
 
-    for (size_t i = 0; i < json_array_size(rows); i++)
-        linked |= json_count(json_array_get(rows, i), "linked") != 0;
+    JSON_FOR_EACH (row, rows)
+        linked |= json_count(row, "linked") != 0;
     if (json_array_size(rows) > 0) {
         if (json_count(counts, "groups") != 0)
             report_notice(options, "%s", say_apart(counts, true, text));

@@ -61,11 +61,11 @@ static enum exit_code run_doctor(struct session *session, struct arguments argum
         code = table_print_objects(options, columns, COUNT_OF(columns), findings);
     /* Print the problems last, where they stay on the screen. */
     for (int ok = 1; ok >= 0; ok--)
-        for (size_t i = 0; i < json_array_size(findings); i++) {
-            if (json_flag(json_array_get(findings, i), "ok") != ok)
+        JSON_FOR_EACH (finding, findings) {
+            if (json_flag(finding, "ok") != ok)
                 continue;
             if (options->form == OUTPUT_TEXT)
-                print_finding(options, json_array_get(findings, i));
+                print_finding(options, finding);
             troubles += !ok;
         }
     if (is_down) {

@@ -113,9 +113,7 @@ static enum exit_code print_paths(const struct options *options, const json_t *p
              "changes");
         return EXIT_OK;
     }
-    for (size_t i = 0; i < json_array_size(paths); i++) {
-        const json_t *path = json_array_get(paths, i);
-
+    JSON_FOR_EACH (path, paths) {
         if (brief && is_calm(path))
             unlisted++;
         else
@@ -207,7 +205,7 @@ static void word_trouble(json_t *result)
                              json_count(json_object_get(result, "head"), "seq"));
     }
     (void)json_object_set_new(result, "text", whole);
-    (void)json_object_set_new(result, "remedy", json_string(remedy));
+    json_set_text(result, "remedy", remedy);
 }
 
 void explain_print(const struct options *options, const json_t *result)
@@ -270,7 +268,7 @@ static enum exit_code run_explain(struct session *session, struct arguments argu
 
     if (!arguments_code(options, arguments.words[0]))
         return EXIT_USAGE;
-    (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "chapter", arguments.words[0]);
     if ((code = explain_request(session, arguments.args, &result)) != EXIT_OK)
         return code;
     if (options->form == OUTPUT_JSON)

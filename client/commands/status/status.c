@@ -107,8 +107,8 @@ static size_t count_unwell(const json_t *feeds)
 {
     size_t count = 0;
 
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        count += rank_of(json_array_get(feeds, i)) < RANK_WELL;
+    JSON_FOR_EACH (feed, feeds)
+        count += rank_of(feed) < RANK_WELL;
     return count;
 }
 
@@ -203,9 +203,7 @@ static enum exit_code print_details(const struct options *options,
     char digest[FINGERPRINT_SIZE + 1];
     char span[SPAN_TEXT_SIZE];
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-
+    JSON_FOR_EACH (row, rows) {
         table_row_of(table, row);
         (void)snprintf(digest, sizeof digest, "%s", json_text(row, "digest"));
         table_cell(table, "digest", digest);
@@ -411,7 +409,7 @@ static enum exit_code run_status(struct session *session, struct arguments argum
     if (arguments.word_count == 1 && !arguments_code(options, arguments.words[0]))
         return EXIT_USAGE;
     if (arguments.word_count == 1)
-        (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
+        json_set_text(arguments.args, "chapter", arguments.words[0]);
     if (arguments.word_count == 1 && options->form == OUTPUT_TEXT &&
         (code = explain_request(session, arguments.args, &why)) != EXIT_OK)
         return code;

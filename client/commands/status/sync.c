@@ -38,9 +38,8 @@ static void follow_rows(struct watcher *watcher, const json_t *status)
 
     if (watcher->progress.total == 0) {
         watcher->first = (uint64_t)counted;
-        for (size_t i = 0; i < json_array_size(feeds); i++)
-            watcher->progress.total +=
-                (uint64_t)json_count(json_array_get(feeds, i), "epoch_records");
+        JSON_FOR_EACH (feed, feeds)
+            watcher->progress.total += (uint64_t)json_count(feed, "epoch_records");
     }
     progress_update(&watcher->progress, (uint64_t)counted - watcher->first);
 }
@@ -55,9 +54,7 @@ static void follow_changes(struct watcher *watcher, const json_t *status)
     uint64_t behind = 0;
     uint64_t done;
 
-    for (size_t i = 0; i < json_array_size(feeds); i++) {
-        const json_t *feed = json_array_get(feeds, i);
-
+    JSON_FOR_EACH (feed, feeds) {
         if (watcher->chapter == NULL ||
             strcmp(watcher->chapter, json_text(feed, "chapter")) == 0)
             behind += (uint64_t)json_count(feed, "behind_changes");
@@ -225,8 +222,8 @@ static enum exit_code print_findings(const struct options *options, const json_t
     const json_t *alarms = json_object_get(result, "alarms");
     const json_t *findings = json_object_get(result, "findings");
 
-    for (size_t i = 0; i < json_array_size(alarms); i++)
-        alarm_print(options, json_array_get(alarms, i));
+    JSON_FOR_EACH (alarm, alarms)
+        alarm_print(options, alarm);
     if (!options->verbose || options->form != OUTPUT_TEXT || json_array_size(findings) == 0)
         return EXIT_OK;
     return table_print_objects(options, columns, COUNT_OF(columns), findings);

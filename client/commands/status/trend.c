@@ -211,8 +211,8 @@ static enum exit_code print_series(const struct options *options, struct line li
     struct table *table = table_new_for(options, columns, COUNT_OF(columns) - regions, series);
     char text[3 * CHART_COLUMNS + 1];
 
-    for (size_t i = 0; i < json_array_size(series); i++) {
-        line.series = json_array_get(series, i);
+    JSON_FOR_EACH (one, series) {
+        line.series = one;
         table_row_of(table, line.series);
         table_cell(table, "key", *key_of(line.series) ? key_of(line.series) : "(unknown)");
         add_figures(table, &line, line.last);
@@ -229,9 +229,9 @@ static void print_csv(const struct line *all, const json_t *series)
     const bool linked = has_any(all, "linked");
 
     fputs("date,source,memberships", stdout);
-    for (size_t i = 0; i < json_array_size(series); i++) {
+    JSON_FOR_EACH (one, series) {
         fputc(',', stdout);
-        table_print_csv_field(stdout, key_of(json_array_get(series, i)));
+        table_print_csv_field(stdout, key_of(one));
     }
     if (groups)
         fputs(",interest_groups", stdout);

@@ -196,8 +196,8 @@ static enum exit_code run_web_invite(struct session *session, struct arguments a
                     json_string_value(json_object_get(arguments.args, "origin"))))
         return EXIT_USAGE;
     (void)json_object_del(arguments.args, "origin");
-    (void)json_object_set_new(arguments.args, "name", json_string(arguments.words[0]));
-    (void)json_object_set_new(arguments.args, "secret", json_string(guard.secret));
+    json_set_text(arguments.args, "name", arguments.words[0]);
+    json_set_text(arguments.args, "secret", guard.secret);
     if ((exit_code = session_request(session, "web.invite", arguments.args, &result)) !=
         EXIT_OK)
         return exit_code;
@@ -241,7 +241,7 @@ static enum exit_code run_web_revoke(struct session *session, struct arguments a
     json_auto_t *result = NULL;
     enum exit_code exit_code;
 
-    (void)json_object_set_new(arguments.args, "name", json_string(arguments.words[0]));
+    json_set_text(arguments.args, "name", arguments.words[0]);
     if ((exit_code = session_request(session, "web.revoke", arguments.args, &result)) !=
         EXIT_OK)
         return exit_code;

@@ -24,7 +24,7 @@ static enum exit_code add_token(struct session *session, json_t *args)
         return EXIT_FAILED;
     }
     guard_new_token(token, secret);
-    (void)json_object_set_new(args, "secret", json_string(secret));
+    json_set_text(args, "secret", secret);
     if ((exit_code = session_request(session, "web.token_add", args, &result)) != EXIT_OK)
         return exit_code;
     if (options->form == OUTPUT_JSON) {
@@ -101,7 +101,7 @@ static enum exit_code run_web_token(struct session *session, struct arguments ar
     const bool has_scope = json_object_get(arguments.args, "scope") != NULL;
 
     if (has_name)
-        (void)json_object_set_new(arguments.args, "name", json_string(arguments.words[1]));
+        json_set_text(arguments.args, "name", arguments.words[1]);
     if (strcmp(action, "add") == 0 && has_name && has_scope)
         return add_token(session, arguments.args);
     if (strcmp(action, "list") == 0 && !has_name && !has_scope)

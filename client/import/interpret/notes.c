@@ -49,8 +49,7 @@ enum exit_code note_followed(struct import *import)
         session_request(import->session, "tiers.list", args, &result);
     const json_t *fields = json_object_get(result, "fields");
 
-    for (size_t i = 0; i < json_array_size(fields); i++) {
-        const json_t *field = json_array_get(fields, i);
+    JSON_FOR_EACH (field, fields) {
         const char *name = json_text(field, "field");
 
         if (json_flag(field, "followed") &&

@@ -28,8 +28,7 @@ static enum exit_code send_rows(struct import *import, struct screening *screeni
         session_request(import->session, "import.check", args, &reply);
     const json_t *failed = json_object_get(reply, "failed");
 
-    for (size_t i = 0; i < json_array_size(failed); i++) {
-        const json_t *refusal = json_array_get(failed, i);
+    JSON_FOR_EACH (refusal, failed) {
         const char *id = json_text(json_object_get(refusal, "values"), "member");
         const uint64_t line = screening->lines[(size_t)json_count(refusal, "at") % BATCH_ROWS];
 

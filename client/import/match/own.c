@@ -23,11 +23,7 @@ enum exit_code own_malformed(struct session *session)
 
 static void take_feed(const json_t *status, struct own_chapter *own)
 {
-    const json_t *feed;
-    size_t at;
-
-    json_array_foreach(json_object_get(status, "feeds"), at, feed)
-    {
+    JSON_FOR_EACH (feed, json_object_get(status, "feeds")) {
         if (strcmp(json_text(feed, "chapter"), own->code) != 0)
             continue;
         own->members = (uint64_t)json_count(feed, "members");

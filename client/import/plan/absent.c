@@ -111,9 +111,7 @@ static enum exit_code fetch_offered(struct walk *walk)
     while (!interrupted() && pages_next(&pages)) {
         const json_t *transfers = json_object_get(pages.reply, "transfers");
 
-        for (size_t i = 0; i < json_array_size(transfers); i++) {
-            const json_t *transfer = json_array_get(transfers, i);
-
+        JSON_FOR_EACH (transfer, transfers) {
             if (!json_flag(transfer, "incoming") &&
                 words_contain("offered taken", json_text(transfer, "state")) &&
                 json_object_set_new(walk->offered, json_text(transfer, "member"),
@@ -207,11 +205,11 @@ static enum exit_code add_imported(struct walk *walk)
     while (!interrupted() && pages_next(&pages)) {
         const json_t *edits = json_object_get(pages.reply, "edits");
 
-        for (size_t i = 0; i < json_array_size(edits); i++) {
+        JSON_FOR_EACH (edit, edits) {
             uint8_t id[ID_SIZE];
             enum status status;
 
-            if (!uuid_parse(slice_of_text(json_text(json_array_get(edits, i), "id")), id))
+            if (!uuid_parse(slice_of_text(json_text(edit, "id")), id))
                 return own_malformed(import->session);
             if ((status = sorter_add_id(walk->unmarked, id, 0)) != OK)
                 return state_spool_failed(import, status);

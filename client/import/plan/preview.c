@@ -174,9 +174,7 @@ json_t *preview_outcome(const struct import *import)
         members += both;
         endless += groups[1];
         if (import->classes.count > 0)
-            (void)json_object_set_new(classes,
-                                      i == 0 ? MAP_NONE : import->classes.list[i - 1].name,
-                                      json_integer((json_int_t)both));
+            json_set_count(classes, i == 0 ? MAP_NONE : import->classes.list[i - 1].name, both);
     }
     return json_pack("{s:I, s:I, s:o}", "members", (json_int_t)members, "never_expire",
                      (json_int_t)endless, "classes", classes);
@@ -252,7 +250,7 @@ static json_t *describe_counts(const uint64_t *counts, size_t size,
             return object;
         taken[best] = true;
         name(best, key);
-        (void)json_object_set_new(object, key, json_integer((json_int_t)counts[best]));
+        json_set_count(object, key, counts[best]);
     }
 }
 
@@ -266,7 +264,7 @@ static void set_field(json_t *fields, struct slice name, struct slice value)
     if (key != NULL && (value.size == 0 || layers_is_hidden(name)))
         (void)json_object_del(fields, key);
     else if (key != NULL && text != NULL && !column_is_daemons(key) && strcmp(key, "id") != 0)
-        (void)json_object_set_new(fields, key, json_string(text));
+        json_set_text(fields, key, text);
     free(key);
     free(text);
 }

@@ -93,13 +93,10 @@ static bool was_edited(const struct import *import, const json_t *history, const
 {
     const bool renews = is_renewal(import, planned);
     bool newer = true; /* the history has not reached the time of the row */
-    const json_t *change;
     const json_t *edit;
-    size_t i;
     size_t k;
 
-    json_array_foreach(json_object_get(history, "changes"), i, change)
-    {
+    JSON_FOR_EACH (change, json_object_get(history, "changes")) {
         newer = is_newer(change, row_s);
         if (renews && json_count(change, "import") != 0)
             return false;

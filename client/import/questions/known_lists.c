@@ -261,8 +261,8 @@ enum exit_code known_lists_find(struct import *import, const char *kind,
     json_decref(import->remembered);
     import->stored = json_incref(json_object_get(reply, "map"));
     import->remembered = json_array();
-    for (size_t i = 0; i < json_array_size(lists); i++)
-        inherit(import, &file, json_array_get(lists, i));
+    JSON_FOR_EACH (list, lists)
+        inherit(import, &file, list);
     match->fits = last->keys != NULL && last->keys[0] != '\0' &&
                   count_shared(&file, last->keys) * EARLIER_KEY_SIZE == strlen(last->keys);
     questions->unattended = !import->settings->by_person;
@@ -307,8 +307,8 @@ static bool is_about(const json_t *question, struct slice heading)
 
 static bool is_asked(const json_t *questions, struct slice heading)
 {
-    for (size_t i = 0; i < json_array_size(questions); i++)
-        if (is_about(json_array_get(questions, i), heading))
+    JSON_FOR_EACH (question, questions)
+        if (is_about(question, heading))
             return true;
     return false;
 }

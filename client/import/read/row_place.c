@@ -17,11 +17,11 @@ json_t *row_place_add(struct import *import, uint64_t row, json_t *object)
     if (row != 0 && import->row_values != NULL &&
         csv_reader_find(import->reader, &import->finder, row, &found, &line) == OK)
         full_name_show(values_reading(import->row_values)->survey, found, name);
-    (void)json_object_set_new(object, "line", json_integer((json_int_t)line));
-    (void)json_object_set_new(object, "row", json_integer((json_int_t)row));
+    json_set_count(object, "line", line);
+    json_set_count(object, "row", row);
     if (json_object_get(object, "name") == NULL)
-        (void)json_object_set_new(object, "name", json_string(name));
+        json_set_text(object, "name", name);
     if (strcmp(json_text(object, "name"), CSV_LOST) == 0) /* the cell was too large */
-        (void)json_object_set_new(object, "name", json_string(""));
+        json_set_text(object, "name", "");
     return object;
 }
