@@ -80,11 +80,16 @@ static bool is_over(const struct side *side, const struct membership_dates *date
            (side->expires != MEMBERSHIP_NO_DATE && side->expires < dates->ended_before);
 }
 
-/* Check whether `one` describes a former membership, which `other` has replaced. */
+/* Check whether `one` describes a former membership, which `other` has replaced.  A grace
+ * period does not count against a membership that goes on. */
 static bool is_replaced(const struct side *one, const struct side *other,
                         const struct membership_dates *dates)
 {
-    return is_over(one, dates) && (!is_over(other, dates) || one->expires < other->expires);
+    if (is_over(one, dates))
+        return !is_over(other, dates) || one->expires < other->expires;
+    return one->expires != MEMBERSHIP_NO_DATE && one->expires < dates->today &&
+           other->status != MEMBER_PENDING && !is_over(other, dates) &&
+           outlasts(other, one, dates->today);
 }
 
 /* `latest` is the side whose end date the result has. */

@@ -261,16 +261,18 @@ def test_moved_and_merged_people_stay_out():
 
 
 def test_an_unchanged_list_keeps_the_result_of_a_merge():
-    terms = [("active", ""), ("active", SOON), ("active", LATE), ("lapsed", PAST),
+    in_grace = ("active", time.strftime("%Y-%m-%d", time.gmtime(time.time() - 10 * 86400)))
+    terms = [("active", ""), ("active", SOON), ("active", LATE), in_grace, ("lapsed", PAST),
              ("left", PAST), ("suspended", PAST), ("suspended", SOON), ("suspended", LATE)]
     pairs = [(own, other) for own in terms for other in terms]
-    rows = [person(f"{name} {chr(97 + n // 8)}{chr(97 + n % 8)}", f"{name}{n}", member_class=kind,
+    rows = [person(f"{name} {chr(97 + n // 9)}{chr(97 + n % 9)}", f"{name}{n}", member_class=kind,
                    status=status, expires=expires)
             for n, pair in enumerate(pairs)
             for name, kind, (status, expires) in zip(("Ann", "Bob"), ("senior", "student"), pair)]
     with Federation() as f:
         hq = f.hq
         hq.ctl("classes", "set", "student=no-vote", "senior=vote")
+        hq.ctl("members", "year", "grace_days=60")
         imported(hq, rows)
         by_number = {m["external_id"]: m["id"] for m in own_members(hq)}
         ids = [by_number[row["external_id"]] for row in rows]
@@ -282,6 +284,7 @@ def test_an_unchanged_list_keeps_the_result_of_a_merge():
                      m.get("expires")) for m in own_members(hq)}
 
         merged = results()
+        check(((in_grace, ("active", SOON)), "active", "student", SOON) in merged, merged)
         for mode in "update", "mirror":
             for ordered in rows, rows[::-1]:
                 equal(imported(hq, ordered, "--mode", mode, age_s=-2)["rejected"], 0)

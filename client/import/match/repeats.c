@@ -26,6 +26,7 @@ static const char *const details[] = { FIELDS_INHERITED };
 #define CURRENT (2u << DETAIL_COUNT)  /* the row is for a term that counts today */
 #define RUNNING (8u << DETAIL_COUNT)  /* the same, but it may be suspended or undated */
 #define MERGED (16u << DETAIL_COUNT)  /* the opposite of UNMERGED */
+#define PAID_UP (32u << DETAIL_COUNT) /* RUNNING, and not only thanks to a grace period */
 
 /* Dates such as 03/04/2024 are read both ways until all rows have been seen. */
 enum date_reading { DAY_FIRST, MONTH_FIRST, READINGS };
@@ -190,13 +191,17 @@ static void weigh_term(const struct import *import, enum member_status status,
     const bool is_paid =
         statuses_find(&import->plan.statuses, (struct status_row){ .date_changed = true },
                       entry->recency->key[RECENCY_EXPIRES]) == MEMBER_NONE;
+    const struct status_row renewal = { .was = MEMBER_LAPSED, .date_changed = true };
+    const bool is_paid_up =
+        statuses_find(&import->plan.statuses, renewal, entry->recency->key[RECENCY_EXPIRES]) ==
+        MEMBER_ACTIVE;
 
     entry->suspended = status == MEMBER_SUSPENDED;
     if (status <= MEMBER_ACTIVE && is_paid)
         entry->has |= CURRENT;
     if ((status <= MEMBER_ACTIVE || entry->suspended) &&
         (is_paid || entry->recency->known == 0))
-        entry->has |= RUNNING;
+        entry->has |= RUNNING | (is_paid_up || entry->recency->known == 0 ? PAID_UP : 0);
     entry->yields =
         status == MEMBER_PENDING || status == MEMBER_LAPSED ||
         (status == MEMBER_LEFT &&
@@ -278,7 +283,7 @@ struct group {
     int32_t joined;            /* the earliest */
     enum identity identity;    /* the least certain */
     bool outdates_first;       /* a row for the first row's person has other facts */
-    bool has_merged;           /* some row lacks UNMERGED */
+    unsigned has;              /* the bits that any row has */
     bool any_yields, any_ends; /* a row yields, or has left and does not */
     bool any_suspended;
     bool has_pair; /* some row is more than a namesake of the first */
@@ -385,7 +390,7 @@ static enum status add_to_group(struct repeats *repeats, struct group *group, ui
         group->differing = entry.line;
     if (entry.joined < group->joined)
         group->joined = entry.joined;
-    group->has_merged |= !(entry.has & UNMERGED);
+    group->has |= entry.has;
     group->any_yields |= entry.yields;
     group->any_suspended |= entry.suspended;
     group->any_ends |= entry.ended && !entry.yields && !entry.suspended;
@@ -447,14 +452,15 @@ static enum status find_winner(struct repeats *repeats, const struct group *grou
                                .keys = group->known[reading] & RECENCY_TIMESTAMP };
     struct search current = { .reading = reading,
                               .keys = group->known[reading] | 1u << RECENCY_EXPIRES,
-                              .has = group->has_merged ? RUNNING : CURRENT };
+                              .has = group->has & MERGED ? RUNNING | (group->has & PAID_UP)
+                                                         : CURRENT };
     enum status status;
 
     *out = (struct search){ .reading = reading, .keys = group->known[reading] };
     if ((status = find_latest(repeats, group, out)) != OK ||
         (!decided && (status = find_latest(repeats, group, &turned)) != OK) ||
         (recorded.keys != 0 && (status = find_latest(repeats, group, &recorded)) != OK) ||
-        ((group->has_merged || (group->any_yields && !group->any_suspended)) &&
+        (((group->has & MERGED) || (group->any_yields && !group->any_suspended)) &&
          !group->any_ends && (status = find_latest(repeats, group, &current)) != OK))
         return status;
     out->conflict |= (!decided && turned.latest.line != out->latest.line) ||
@@ -507,9 +513,10 @@ static enum status load_winner(struct repeats *repeats, const struct group *grou
     repeats->one.row.line = winner->latest.line;
     const bool is_later = recency_compare(&winner->latest.recency[own.reading],
                                           &own.latest.recency[own.reading], own.keys) > 0;
-    const bool renews = (winner->latest.has & RUNNING) && !group->any_ends;
+    const bool renews =
+        (winner->latest.has & ~own.latest.has & (RUNNING | PAID_UP)) && !group->any_ends;
     const bool replaces =
-        (own.latest.has & RUNNING) ? is_later && group->any_ends : is_later || renews;
+        renews || (is_later && (!(own.latest.has & PAID_UP) || group->any_ends));
     const size_t taken = replaces ? COUNT_OF(term) : is_later ? 1 : 0;
 
     for (size_t i = 0; i < taken && status == OK; i++)
@@ -539,7 +546,7 @@ static enum status merge(struct repeats *repeats, const struct group *group,
             row_store_set(merged, column, repeats->other.row.cells[column]);
     }
     /* As in a merge, a suspension of either record applies. */
-    for (int i = 0; i < 2 && group->has_merged && status == OK; i++) {
+    for (int i = 0; i < 2 && (group->has & MERGED) && status == OK; i++) {
         struct search record = { .reading = winner->reading,
                                  .keys = winner->keys,
                                  .has = i == 0 ? UNMERGED : MERGED };
@@ -566,7 +573,7 @@ static enum repeat_kind judge(const struct repeats *repeats, const struct group 
     /* Of several people with one number, the first row would be imported. */
     if (group->identity == SEVERAL)
         return group->outdates_first ? REPEAT_UNCLEAR : REPEAT_NONE;
-    if (group->has_merged && sure)
+    if ((group->has & MERGED) && sure)
         return REPEAT_LATEST;
     if (!group->has_pair ||
         (group->differing == 0 && (!sure || winner->tie || winner->conflict)))
