@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* daily.c - Start the daily maintenance: lapse expired members and delete old data. */
 #include "daemon/daily.h"
-#include "daemon/days/days.h"
 #include "daemon/erasure/former_rule.h"
 #include "daemon/erasure/history_expiry.h"
 #include "daemon/erasure/purge.h"

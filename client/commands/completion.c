@@ -156,10 +156,9 @@ static void offer_chapters(const struct typed *typed, struct slice lead)
     if (args != NULL && session_open(&options, &session) == OK &&
         session_request(session, "chapters.list", args, &result) == EXIT_OK) {
         chapters = json_object_get(result, "chapters");
-        JSON_FOR_EACH (chapter, chapters) {
+        JSON_FOR_EACH (chapter, chapters)
             offer(typed, lead, slice_of_text(json_text(chapter, "chapter")),
                   json_text(chapter, "name"));
-        }
     }
     json_decref(result);
     json_decref(args);

@@ -2,7 +2,6 @@
 /* confirmations.c - Print the nodes and databases in the report of a purge. */
 #include "client/commands/confirmations.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <time.h>
 

@@ -9,10 +9,9 @@
 
 void written_warn(const struct options *options, const json_t *result, const char *id)
 {
-    JSON_FOR_EACH (warning, json_object_get(result, "warnings")) {
+    JSON_FOR_EACH (warning, json_object_get(result, "warnings"))
         report_warning(options, "%s%s%s", id == NULL ? "" : id, id == NULL ? "" : ": ",
                        json_text(warning, "text"));
-    }
 }
 
 void written_report(const struct options *options, const json_t *result, const char *id)

@@ -6,7 +6,6 @@
 #include "client/csv/letters.h"
 
 #include <math.h>
-#include <stdlib.h>
 #include <unicase.h>
 #include <unictype.h>
 #include <uninorm.h>

@@ -264,10 +264,9 @@ static json_t *rolls_in_doubt(const json_t *day)
     const json_t *chapters = json_object_get(day, "chapters");
     json_t *codes = json_array();
 
-    JSON_FOR_EACH (chapter, chapters) {
+    JSON_FOR_EACH (chapter, chapters)
         if (json_flag(chapter, "roll_in_doubt"))
             (void)json_array_append(codes, json_object_get(chapter, "chapter"));
-    }
     return codes;
 }
 

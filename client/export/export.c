@@ -23,6 +23,7 @@
 #include "client/export/workbook.h"
 #include "client/import/interpret/columns.h"
 #include "client/import/languages/page_headings.h"
+#include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/json_mp.h"
@@ -81,11 +82,7 @@ static bool is_date(const char *name)
 /* The id lets an import find the member again. */
 static bool is_wanted(const struct export *export, const char *name)
 {
-    const json_t *field;
-    size_t at;
-
-    json_array_foreach(export->wanted, at, field)
-    {
+    JSON_FOR_EACH (field, export->wanted) {
         if (json_is_string(field) && strcasecmp(json_string_value(field), name) == 0)
             return true;
     }

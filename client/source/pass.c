@@ -11,7 +11,6 @@
 #include "client/import/questions/known_lists.h"
 #include "client/import/read/row_place.h"
 #include "client/import/text.h"
-#include "client/output/json.h"
 
 static void list(struct pass *pass, const char *key, json_t *entry)
 {

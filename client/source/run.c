@@ -23,7 +23,6 @@
 #include <unistd.h>
 
 #include "client/import/apply/lock.h"
-#include "client/import/plan/absent.h"
 #include "client/import/read/kind.h"
 #include "client/output/json.h"
 #include "client/source/download.h"

@@ -24,11 +24,10 @@ static json_int_t count_offline(const json_t *feeds)
 {
     json_int_t count = 0;
 
-    JSON_FOR_EACH (feed, feeds) {
+    JSON_FOR_EACH (feed, feeds)
         count += json_has_text(feed, "state", "stale") &&
                  !json_has_text(feed, "hold_reason", "revoked") &&
                  !json_has_text(feed, "hold_reason", "suspended");
-    }
     return count;
 }
 

@@ -13,8 +13,6 @@
 #include "daemon/turn/state.h"
 #include "proto/base/text_add.h"
 
-#include <stdio.h>
-
 #define CHAPTERS_MAX (3 * APPLIES_TO_MAX) /* the named ones, and those that still have a link */
 #define ANSWERS_SIZE (CHAPTERS_MAX * (CODE_SIZE + sizeof ":suspended"))
 

@@ -11,7 +11,6 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "proto/base/array.h"
 
 #include <string.h>
 

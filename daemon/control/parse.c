@@ -11,8 +11,6 @@
 #include "proto/key_notice.h"
 #include "proto/record.h"
 
-#include <string.h>
-
 #define ARGUMENT_TEXT_MAX 1024
 #define COMMAND_NAME_MAX 64
 

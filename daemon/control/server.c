@@ -10,6 +10,7 @@
 #include "daemon/gate/member_index.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/lapse.h"
+#include "daemon/own/batch.h"
 #include "daemon/records/day_start.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/serve.h"
@@ -152,7 +153,7 @@ static bool room_to_park(const struct node *node, const struct request *request)
 static void run(struct node *node, struct request *request)
 {
     CLEANUP(mp_writer_done) struct mp_writer writer = { 0 };
-    const uint64_t seq = authors_seq(node);
+    const uint64_t seq = batch_newest_seq(node);
     enum status status;
 
     /* Replies to writers and followers do not report freshness, so they need not wait for
@@ -394,7 +395,7 @@ enum status server_pace(struct request *request, size_t ops)
 
     if (ops < BULK_OPS_MIN || now >= request->arrived_ms + BULK_WAIT_MS ||
         node->server->crowded_turn == node->turn->number ||
-        !serve_hq_falls_behind(node, authors_seq(node)))
+        !serve_hq_falls_behind(node, batch_newest_seq(node)))
         return OK;
     request->due_ms = now + BULK_RETRY_MS;
     return AGAIN;

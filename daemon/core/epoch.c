@@ -3,8 +3,6 @@
  * are written again. */
 #include "daemon/core/epoch.h"
 
-#include <string.h>
-
 #include "proto/bug.h"
 
 const char *epoch_reason_name(enum epoch_reason reason)

@@ -25,7 +25,6 @@
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
-#include "daemon/trust/standing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"

@@ -12,7 +12,6 @@
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
-#include "proto/base/array.h"
 #include "proto/base/text_add.h"
 
 #include <stdio.h>

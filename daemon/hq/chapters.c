@@ -14,7 +14,6 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/objection.h"
-#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"

@@ -53,11 +53,6 @@ bool authors_name_valid(struct slice name)
            name.data[name.size - 1] != ' ' && !authors_name_reserved(name);
 }
 
-uint64_t authors_seq(const struct node *node)
-{
-    return batch_is_open(node) ? node->batch->seq : feeds_own_mark(node)->seq;
-}
-
 enum status authors_note(struct node *node, uint64_t after, struct slice name)
 {
     const uint64_t epoch = feeds_own_mark(node)->epoch;
@@ -65,7 +60,7 @@ enum status authors_note(struct node *node, uint64_t after, struct slice name)
     char key[META_NAME_SIZE];
     struct mp_writer writer;
 
-    if (authors_seq(node) <= after)
+    if (batch_newest_seq(node) <= after)
         return OK;
     if (turn_write(node) == NULL)
         return node->turn->error;
@@ -76,7 +71,7 @@ enum status authors_note(struct node *node, uint64_t after, struct slice name)
     mp_write_text(&writer, "name");
     mp_write_str(&writer, name);
     mp_write_key_uint(&writer, "time", expiry_stamp_s(node));
-    return store_put_meta(&node->turn->txn, key_of(epoch, authors_seq(node), key),
+    return store_put_meta(&node->turn->txn, key_of(epoch, batch_newest_seq(node), key),
                           mp_writer_bytes(&writer));
 }
 

@@ -22,8 +22,6 @@ bool authors_name_reserved(struct slice name);
 /* Return true if the name is not empty, too long or reserved, has no control characters, and
  * has no space at either end. */
 bool authors_name_valid(struct slice name);
-/* Return the sequence number of this node's newest change, whether or not it is signed yet. */
-uint64_t authors_seq(const struct node *node);
 /* Record `name` as the author of all of this node's changes after the sequence number
  * `after`. */
 enum status authors_note(struct node *node, uint64_t after, struct slice name) MUST_CHECK;

@@ -5,7 +5,6 @@
  * second lapses those that the rule or the operator allows.  Between jobs, the figures for
  * `status` come from a survey (own/lapse_survey.h). */
 #include "daemon/members/lapse.h"
-#include "daemon/gate/gate.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/membership.h"

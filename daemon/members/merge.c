@@ -11,7 +11,6 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/link_rule.h"

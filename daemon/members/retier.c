@@ -81,8 +81,7 @@ static enum status put_anew(struct node *node, const uint8_t id[ID_SIZE])
  * had them (R13.15). */
 static enum status end_narrowing(struct node *node)
 {
-    const struct own_batch *batch = node->batch;
-    const uint64_t seq = batch != NULL && batch->open ? batch->seq : feeds_own_mark(node)->seq;
+    const uint64_t seq = batch_newest_seq(node);
     enum status status;
 
     if (!node->tier_config->narrows)

@@ -14,7 +14,6 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/expiry.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/application.h"

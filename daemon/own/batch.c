@@ -270,3 +270,8 @@ enum status batch_epoch_head(struct node *node)
         node->batch->seq++;
     return batch_sign(node);
 }
+
+uint64_t batch_newest_seq(const struct node *node)
+{
+    return batch_is_open(node) ? node->batch->seq : feeds_own_mark(node)->seq;
+}

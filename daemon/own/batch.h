@@ -44,5 +44,6 @@ void batch_forget(struct node *node); /* call after a failed turn */
 enum status batch_open(struct node *node) MUST_CHECK;
 /* Sign the batch, even if it is empty and only its sequence number was raised. */
 enum status batch_sign(struct node *node) MUST_CHECK;
+uint64_t batch_newest_seq(const struct node *node); /* signed or not */
 
 #endif

@@ -3,7 +3,6 @@
  * tier. */
 #include "daemon/own/fields.h"
 #include "daemon/own/tiers.h"
-#include "proto/base/array.h"
 #include "proto/base/mp_fields.h"
 
 #include <stdlib.h>
@@ -118,11 +117,6 @@ static bool text_of(struct slice raw, struct slice *out_text)
     return mp_reader_finish(&reader) == OK;
 }
 
-static bool is_nil(struct slice raw)
-{
-    return raw.size == 1 && raw.data[0] == 0xc0;
-}
-
 /* Return the text of a value, which is empty if the value is missing or nil. */
 static struct slice text_or_none(struct slice raw)
 {
@@ -154,7 +148,7 @@ static bool take_new(struct write_scratch *scratch, size_t old_count, struct sli
                              "is set automatically and cannot be changed");
     if (fields_is_supplied(name))
         return fields_refuse(result, REFUSAL("automatic"), INVALID, name, "cannot be changed");
-    if (is_nil(raw)) {
+    if (value_is_removal(raw)) {
         if (field != NULL)
             field->dropped = field->given = true;
         return true;

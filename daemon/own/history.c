@@ -4,12 +4,10 @@
 #include "daemon/io/store.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "proto/base/date.h"
 #include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 
 #include <sodium.h>
-#include <stdlib.h>
 #include <string.h>
 
 unsigned history_days(const struct node *node)

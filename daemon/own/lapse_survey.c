@@ -77,11 +77,6 @@ static enum status count(struct lapse_survey *survey, struct lapse_member member
     return lapse_rule_add(&survey->all, member, sign);
 }
 
-static uint64_t newest_seq(const struct node *node)
-{
-    return batch_is_open(node) ? node->batch->seq : feeds_own_mark(node)->seq;
-}
-
 void lapse_survey_stop(struct lapse_survey *survey)
 {
     lapse_rule_done(&survey->all);
@@ -98,7 +93,7 @@ void lapse_survey_begin(struct node *node, int32_t today)
     survey->today = today;
     survey->phase = SURVEY_READING;
     survey->reached = 0;
-    survey->last = survey->seq = newest_seq(node);
+    survey->last = survey->seq = batch_newest_seq(node);
     survey->basis = feed_basis_own(node);
 }
 
@@ -168,7 +163,7 @@ bool lapse_survey_is_outdated(const struct node *node)
 
     /* A new epoch alone needs no scan, because the survey accounts for every new row. */
     basis.epoch = survey->basis.epoch;
-    return survey->seq != newest_seq(node) || !feed_basis_equal(survey->basis, basis);
+    return survey->seq != batch_newest_seq(node) || !feed_basis_equal(survey->basis, basis);
 }
 
 /* --- figures ------------------------------------------------------------------------------ */

@@ -17,7 +17,6 @@
 #include "proto/token.h"
 
 #include <sodium.h>
-#include <stdio.h>
 #include <string.h>
 
 #define NAME_DEFAULT "Federation"

@@ -32,7 +32,6 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
-#include "proto/members/custody.h"
 #include "proto/members/day.h"
 
 #include <string.h>

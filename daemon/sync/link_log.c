@@ -11,7 +11,6 @@
 #include "daemon/turn/turn.h"
 #include "proto/base/text_add.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #define LOOK_MS 5000   /* the interval between checks for timeouts */

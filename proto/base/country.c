@@ -5,7 +5,6 @@
 #include "proto/base/country.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 struct country {
     char code[3];

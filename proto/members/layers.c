@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* layers.c - Convert between a row's maps and a table of its fields. */
 #include "proto/members/layers.h"
-#include "proto/base/array.h"
 #include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 

@@ -7,6 +7,7 @@
 #include "daemon/gate/gate.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
+#include "daemon/own/batch.h"
 #include "daemon/records/day_start.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/tally.h"
@@ -77,7 +78,7 @@ static void test_all_older_history_goes(void **state)
     uint64_t seq;
 
     put_many(hq, 3000, NULL);
-    seq = authors_seq(hq->node);
+    seq = batch_newest_seq(hq->node);
     assert_ok(authors_note(hq->node, 0, slice_of_text("Marie")));
     pass_days(hq, 5);
     write_ann(hq, NULL, "uid 0", "Ann");

@@ -4,7 +4,6 @@
 #include "client/commands/days/day_classes.h"
 #include "client/commands/days/day_notes.h"
 #include "client/output/json.h"
-#include "client/output/print.h"
 #include "client/output/table.h"
 #include "proto/base/text_add.h"
 

@@ -10,7 +10,6 @@
 #include "client/commands/import_export/import_ask.h"
 #include "client/commands/import_export/import_print.h"
 #include "client/export/export.h"
-#include "client/import/import.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
 

@@ -227,11 +227,8 @@ void preview_print_columns(const json_t *preview, bool verbose)
     const json_t *columns = json_object_get(preview, "columns");
     size_t label_width = 4;
     bool any_extra = false;
-    const json_t *column;
-    size_t at;
 
-    json_array_foreach(columns, at, column)
-    {
+    JSON_FOR_EACH (column, columns) {
         const size_t width = terminal_text_width(json_text(column, "column"));
 
         if (width > label_width && width <= page_width() / 4)
@@ -239,8 +236,7 @@ void preview_print_columns(const json_t *preview, bool verbose)
         any_extra |= json_flag(column, "extra");
     }
     print_line("Columns (in the file -> as stored):");
-    json_array_foreach(columns, at, column)
-    {
+    JSON_FOR_EACH (column, columns) {
         print_column(column, label_width + 4,
                      json_count(json_object_get(preview, "totals"), "members") > 0, verbose);
     }

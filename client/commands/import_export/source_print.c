@@ -4,7 +4,6 @@
 
 #include <inttypes.h>
 
-#include "client/base/time.h"
 #include "client/commands/import_export/import_ask.h"
 #include "client/commands/import_export/import_hints.h"
 #include "client/output/json.h"

@@ -173,17 +173,13 @@ static void warn_of_obstacles(struct session *session, const json_t *not_receive
 {
     const struct options *options = session_options(session);
     json_auto_t *status = session_look_up(session, "status", NULL, NULL);
-    const json_t *item;
-    size_t at;
 
-    json_array_foreach(json_object_get(status, "notices"), at, item)
-    {
+    JSON_FOR_EACH (item, json_object_get(status, "notices")) {
         if (strncmp(json_text(item, "code"), "applicants-", strlen("applicants-")) == 0)
             report_warning(options, "%s (%s)", json_text(item, "text"),
                            json_text(item, "remedy"));
     }
-    json_array_foreach(json_object_get(status, "peers"), at, item)
-    {
+    JSON_FOR_EACH (item, json_object_get(status, "peers")) {
         if (strcmp(json_text(item, "state"), "up") != 0 &&
             json_object_get(not_received, json_text(item, "chapter")) != NULL)
             report_warning(options, "%s is offline, and gets its applicants when it is back",
@@ -327,10 +323,9 @@ static enum exit_code undo_change(struct session *session, const json_t *change)
         print_json(stdout, outcome);
     else
         print_line("pending again: %lld", done);
-    JSON_FOR_EACH (member, left) {
+    JSON_FOR_EACH (member, left)
         report_warning(options, "not undone for %s: %s", json_text(member, "id"),
                        json_text(member, "reason"));
-    }
     return json_array_size(left) == 0 ? EXIT_OK : EXIT_DIFFERENCES;
 }
 
@@ -340,11 +335,10 @@ static enum exit_code undo_latest(struct session *session)
     CLEANUP(pages_done) struct pages pages = pages_of(session, "bulk.list", args);
 
     while (pages_next(&pages))
-        JSON_FOR_EACH (change, json_object_get(pages.reply, "changes")) {
+        JSON_FOR_EACH (change, json_object_get(pages.reply, "changes"))
             if (strcmp(json_text(change, "kind"), "edit") == 0 &&
                 is_answer(json_text(change, "name")) && json_flag(change, "undoable"))
                 return undo_change(session, change);
-        }
     if (pages.code != EXIT_OK)
         return pages.code;
     report_error(session_options(session), "chapterctl members edit ID status=pending",

@@ -95,11 +95,10 @@ static const char *dissolved_chapter(const json_t *report)
 {
     const json_t *memberships = json_object_get(report, "memberships");
 
-    JSON_FOR_EACH (membership, memberships) {
+    JSON_FOR_EACH (membership, memberships)
         if (is_set(membership, "dissolved") &&
             json_has_text(membership, "id", json_text(report, "id")))
             return json_text(membership, "chapter");
-    }
     return NULL;
 }
 
@@ -362,13 +361,12 @@ static void advise(const struct options *options, const json_t *report)
 {
     const json_t *memberships = json_object_get(report, "memberships");
 
-    JSON_FOR_EACH (membership, memberships) {
+    JSON_FOR_EACH (membership, memberships)
         if (json_has_text(membership, "chapter", json_text(report, "node")))
             report_notice(options,
                           "This chapter also knows the person under another id. For a complete "
                           "answer, add the report of: %s members history %s",
                           options->program, json_text(membership, "id"));
-    }
     if (json_has_text(report, "state", "erased") && is_set(report, "own"))
         report_notice(options, "To see what remains of this person, run: %s members erase %s",
                       options->program, json_text(report, "id"));

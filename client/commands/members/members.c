@@ -281,12 +281,10 @@ static enum exit_code run_members_remove(struct session *session, struct argumen
 static void print_endings(const struct options *options, const json_t *endings)
 {
     const bool confirmed = json_flag(endings, "confirmed");
-    const json_t *member;
-    size_t i;
 
     if (endings == NULL)
         return;
-    json_array_foreach(json_object_get(endings, "members"), i, member)
+    JSON_FOR_EACH (member, json_object_get(endings, "members"))
         print_line("%s  %s  %s", json_text(member, "id"), json_text(member, "name"),
                    json_text(member, "changes"));
     print_line("%lld %s whose record at HQ differs %s (erasures: %lld)",

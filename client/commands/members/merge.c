@@ -99,10 +99,9 @@ static enum exit_code undo(struct session *session, const char *keep, const char
         print_json(stdout, reply);
     else if (!options->quiet)
         print_line("undid the merge: %s is a separate member again", other);
-    JSON_FOR_EACH (left, json_object_get(reply, "left")) {
+    JSON_FOR_EACH (left, json_object_get(reply, "left"))
         report_warning(options, "not undone for %s: %s %s", json_text(left, "id"),
                        json_text(left, "field"), json_text(left, "reason"));
-    }
     return EXIT_OK;
 }
 

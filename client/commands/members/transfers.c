@@ -75,8 +75,6 @@ static enum exit_code answer_all(struct session *session, json_t *args, const ch
     enum exit_code code = transfer_batch_run(session, "transfers.answer_all", args, total);
     const json_t *skipped = json_object_get(total, "skipped");
     const json_int_t count = json_count(total, "answered");
-    const json_t *warning;
-    size_t i;
 
     if (code != EXIT_OK) {
         if (count != 0)
@@ -90,7 +88,7 @@ static enum exit_code answer_all(struct session *session, json_t *args, const ch
     else if (!options->quiet)
         print_line("%s %lld %s", done, count,
                    json_plural(total, "answered", "transfer", "transfers"));
-    json_array_foreach(json_object_get(total, "warnings"), i, warning)
+    JSON_FOR_EACH (warning, json_object_get(total, "warnings"))
         report_warning(options, "%s", json_text(warning, "text"));
     if (json_flag(total, "behind"))
         report_warning(options,

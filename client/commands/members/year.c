@@ -42,13 +42,12 @@ static void print_year(const struct options *options, const json_t *year)
             "Linked members pay: HQ if they have an end date there, or else this chapter");
     if (ends[0] != '\0')
         print_line("A new member gets:  %s", json_text(year, "proposed"));
-    JSON_FOR_EACH (day, json_object_get(year, "count_dates")) {
+    JSON_FOR_EACH (day, json_object_get(year, "count_dates"))
         print_line(
             "Count date %s: %lld %s will have expired, of which %lld will still be active",
             json_text(day, "date"), json_count(day, "expired"),
             json_plural(day, "expired", "membership", "memberships"),
             json_count(day, "in_grace") + json_count(day, "waiting"));
-    }
     if (suggested[0] != '\0')
         report_notice(options,
                       "most memberships end on %s. To keep it so: %s members year ends=%s",

@@ -3,7 +3,6 @@
  *
  * It prints one line with performance data, and exits with the code that Nagios and Icinga
  * expect.  It requests only the status, so any member of the socket's group can run it. */
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -188,10 +187,9 @@ static void look_alarms(struct check *check, const json_t *alarms)
 
 static void look_notices(struct check *check, const json_t *notices)
 {
-    JSON_FOR_EACH (notice, notices) {
+    JSON_FOR_EACH (notice, notices)
         if (strcmp(json_text(notice, "code"), "chapters-silent") == 0)
             find(check, STATE_WARNING, json_text(notice, "text"), json_text(notice, "remedy"));
-    }
 }
 
 /* Check for critical states that no alarm covers. */
@@ -203,13 +201,12 @@ static void look_node(struct check *check, const json_t *node, const json_t *fee
         find(check, STATE_CRITICAL,
              "this node is quarantined, so other nodes reject its changes",
              "chapterctl status");
-    JSON_FOR_EACH (feed, feeds) {
+    JSON_FOR_EACH (feed, feeds)
         if (strcmp(json_text(feed, "chapter"), code) == 0 &&
             strcmp(json_text(feed, "state"), "forked") == 0)
             find(check, STATE_CRITICAL,
                  "this node's feed is frozen because two daemons signed changes with its key",
                  "chapterctl status");
-    }
 }
 
 /* Report the age of the last backup.  An alarm, if any, decides the state. */

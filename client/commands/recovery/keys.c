@@ -21,13 +21,11 @@ static const char *const key_order[] = { "sign_key",      "next_key",   "curve_k
 
 static void print_codes(const char *title, const json_t *codes)
 {
-    const json_t *code;
-    size_t i;
-
     if (json_array_size(codes) == 0)
         return;
     fputs(title, stdout);
-    json_array_foreach(codes, i, code) printf(" %s", json_string_value(code));
+    JSON_FOR_EACH (code, codes)
+        printf(" %s", json_string_value(code));
     putchar('\n');
 }
 

@@ -12,7 +12,6 @@
 #include "client/commands/status/explain.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
-#include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/output/terminal.h"
 #include "proto/base/text_add.h"

@@ -54,11 +54,10 @@ static void follow_changes(struct watcher *watcher, const json_t *status)
     uint64_t behind = 0;
     uint64_t done;
 
-    JSON_FOR_EACH (feed, feeds) {
+    JSON_FOR_EACH (feed, feeds)
         if (watcher->chapter == NULL ||
             strcmp(watcher->chapter, json_text(feed, "chapter")) == 0)
             behind += (uint64_t)json_count(feed, "behind_changes");
-    }
     if (watcher->progress.total == 0)
         watcher->first = received;
     if (behind > watcher->progress.total)

@@ -4,7 +4,6 @@
  * A value that is already canonical is returned unchanged. */
 #include "client/import/interpret/cell.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "client/import/interpret/email.h"

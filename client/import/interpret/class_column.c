@@ -4,7 +4,6 @@
 
 #include <stdio.h>
 
-#include "client/base/language.h"
 #include "client/import/interpret/claims.h"
 
 static size_t count_of(const struct reading *reading)

@@ -8,7 +8,6 @@
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/columns.h"
 #include "client/import/interpret/payments.h"
-#include "client/import/languages/choices.h"
 #include "client/import/languages/names.h"
 
 #define STATUSES_MAX 4 /* different ones in a typical list */

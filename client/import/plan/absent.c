@@ -111,13 +111,12 @@ static enum exit_code fetch_offered(struct walk *walk)
     while (!interrupted() && pages_next(&pages)) {
         const json_t *transfers = json_object_get(pages.reply, "transfers");
 
-        JSON_FOR_EACH (transfer, transfers) {
+        JSON_FOR_EACH (transfer, transfers)
             if (!json_flag(transfer, "incoming") &&
                 words_contain("offered taken", json_text(transfer, "state")) &&
                 json_object_set_new(walk->offered, json_text(transfer, "member"),
                                     json_true()) != 0)
                 return state_no_memory(walk->import);
-        }
     }
     return pages.ended || pages.code != EXIT_OK ? pages.code : EXIT_FAILED;
 }

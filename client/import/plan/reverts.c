@@ -93,8 +93,6 @@ static bool was_edited(const struct import *import, const json_t *history, const
 {
     const bool renews = is_renewal(import, planned);
     bool newer = true; /* the history has not reached the time of the row */
-    const json_t *edit;
-    size_t k;
 
     JSON_FOR_EACH (change, json_object_get(history, "changes")) {
         newer = is_newer(change, row_s);
@@ -104,8 +102,7 @@ static bool was_edited(const struct import *import, const json_t *history, const
             return newer && planned->old.size > 0 && json_count(change, "import") != 0;
         if (is_derived(change, field, import))
             continue;
-        json_array_foreach(json_object_get(change, "fields"), k, edit)
-        {
+        JSON_FOR_EACH (edit, json_object_get(change, "fields")) {
             if (strcmp(json_text(edit, "field"), field) == 0 &&
                 (newer || (copied && slice_is_text(planned->text, json_text(edit, "before")))))
                 return true;
@@ -191,17 +188,11 @@ static bool is_suspended_by_list(const struct import *import,
     json_auto_t *history = look_up(&look_ups, import, member);
     bool suspended = true; /* after the change that is being read */
     bool by_list = false;
-    const json_t *change;
-    const json_t *edit;
-    size_t i;
-    size_t k;
 
-    json_array_foreach(json_object_get(history, "changes"), i, change)
-    {
+    JSON_FOR_EACH (change, json_object_get(history, "changes")) {
         const json_t *status = NULL;
 
-        json_array_foreach(json_object_get(change, "fields"), k, edit)
-        {
+        JSON_FOR_EACH (edit, json_object_get(change, "fields")) {
             status = strcmp(json_text(edit, "field"), "status") == 0 ? edit : status;
         }
         if (status == NULL && strcmp(json_text(change, "op"), "add") != 0)

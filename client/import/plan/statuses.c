@@ -9,13 +9,6 @@ static enum member_status status_at(struct slice map, const char *key)
     return mp_map_get_text(map, key, &text) ? member_status_of(text) : MEMBER_NONE;
 }
 
-static bool read_date(struct slice map, const char *key, int32_t *out_date)
-{
-    struct slice text;
-
-    return mp_map_get_text(map, key, &text) && date_parse(text, out_date);
-}
-
 static bool read_case(struct slice map, struct status_case *out_case)
 {
     struct mp_reader reader;
@@ -26,14 +19,15 @@ static bool read_case(struct slice map, struct status_case *out_case)
     out_case->row.given = status_at(map, "given");
     out_case->status = status_at(map, "status");
     return reader.status == OK && out_case->status != MEMBER_NONE &&
-           read_date(map, "from", &out_case->from) && read_date(map, "until", &out_case->until);
+           date_parse(mp_map_text(map, "from"), &out_case->from) &&
+           date_parse(mp_map_text(map, "until"), &out_case->until);
 }
 
 bool statuses_read(struct slice reply, struct statuses *out_statuses)
 {
     struct mp_reader reader;
 
-    if (!read_date(reply, "today", &out_statuses->today))
+    if (!date_parse(mp_map_text(reply, "today"), &out_statuses->today))
         out_statuses->today = 0;
     mp_reader_init(&reader, mp_map_get(reply, "cases"));
     out_statuses->count = mp_read_array(&reader, STATUSES_CASES_MAX);

@@ -4,7 +4,6 @@
 
 #include "client/base/language.h"
 #include "client/import/interpret/row_status.h"
-#include "proto/base/date.h"
 
 void unpaid_keep_term(struct import *import, const struct csv_row *row)
 {

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "client/import/interpret/claims.h"
 #include "client/import/languages/page_headings.h"
 #include "client/import/questions/recall.h"
 #include "client/import/settings.h"

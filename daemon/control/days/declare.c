@@ -20,7 +20,6 @@
 #include "proto/members/day.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static enum status get_today(struct request *request, int32_t *out_today)
 {

@@ -29,11 +29,9 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/base/date.h"
 #include "proto/members/day.h"
 #include "proto/members/tally.h"
 
-#include <stdio.h>
 #include <string.h>
 
 /* --- a chapter ---------------------------------------------------------------------------- */

@@ -36,11 +36,9 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/links.h"
-#include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 #include <stdio.h>

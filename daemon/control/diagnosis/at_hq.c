@@ -15,8 +15,6 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-#include <string.h>
-
 /* HQ confirms a change with a hint as soon as it has stored it (R11.1). An HQ without hints
  * sends its version vector within a second. */
 #define LATE_MS 15000

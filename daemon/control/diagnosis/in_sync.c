@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* in_sync.c - Tell whether a feed is in sync and, if not, how far behind it is. */
 #include "daemon/control/diagnosis/in_sync.h"
-#include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
 #include "daemon/io/clock.h"
 #include "daemon/sync/last_contact.h"
@@ -15,7 +14,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 enum feed_state in_sync_state(const struct node *node, const struct node_feed *feed)
 {

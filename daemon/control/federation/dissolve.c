@@ -22,7 +22,6 @@
 #include "proto/members/person.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #define HELP "chapterctl help chapters dissolve"
 #define RECORDS_PER_MEMBER 3 /* in HQ's feed: the offer, the arrival and the departure */

@@ -11,7 +11,6 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #define STEPS_MAX 64 /* rows without a timestamp that a search by time skips */

@@ -14,7 +14,6 @@
 #include "daemon/members/merge.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/removals.h"
-#include "daemon/transfers/transfer_view.h"
 #include "proto/base/mp_fields.h"
 #include "proto/base/text_key.h"
 

@@ -15,7 +15,6 @@
 #include "daemon/records/gone.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/log.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 

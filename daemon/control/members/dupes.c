@@ -14,7 +14,6 @@
 #include "daemon/turn/turn.h"
 
 #include <sodium.h>
-#include <stdio.h>
 
 #define COUNTED_RETRY_MS 100
 

@@ -9,8 +9,6 @@
 #include "proto/base/text_add.h"
 #include "proto/members/layers.h"
 
-#include <stdio.h>
-
 /* --- one transfer ------------------------------------------------------------------------- */
 
 /* Return the more advanced of the two chapters' records of the transfer. */

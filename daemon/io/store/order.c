@@ -7,8 +7,6 @@
 
 #include "daemon/io/store/table.h"
 
-#include <string.h>
-
 /* A table of one leaf is in order even if that leaf is another table's.  So also check the keys
  * of the chapter's own data that no signature covers. */
 static bool fits(enum table table, struct slice key)

@@ -14,7 +14,6 @@
 #include <czmq.h>
 #include <errno.h>
 #include <sodium.h>
-#include <string.h>
 
 #define STRANGE_MIN 3 /* a peer's restart may break one or two handshakes */
 

@@ -22,7 +22,6 @@
 #include "daemon/turn/backup.h"
 #include "daemon/turn/config.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
 #include <stdio.h>
