@@ -39,7 +39,8 @@ static enum status refuse(struct write_result *result, struct refusal refusal,
 static enum status store(struct node *node, const struct write_op *op, const char *who,
                          bool published, struct write_result *result)
 {
-    enum status status = write_admitted(node, op, who, published, result);
+    enum status status =
+        write_admitted(node, op, who, published, uncertain_mark(node, op, result->id), result);
 
     if (status != OK || (status = member_index_note(node, op, result->id)) != OK ||
         (status = uncertain_note(node, op, result->id)) != OK ||

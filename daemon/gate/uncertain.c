@@ -14,6 +14,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 #include "proto/record.h"
 
@@ -155,4 +156,51 @@ enum status uncertain_forget_old(struct node *node)
             (is_old && history_text(values, "name").size != 0))
             status = uncertain_end(node, id);
     return turn_check(node, status);
+}
+
+uint64_t uncertain_mark(struct node *node, const struct write_op *op, const uint8_t id[ID_SIZE])
+{
+    const struct write_scratch *scratch = &node->batch->scratch;
+    uint8_t hash[VERSION_HASH_SIZE];
+    struct uncertain note;
+
+    if (op->remove || op->recovered != NULL || feeds_own_mark(node)->epoch <= 1 ||
+        !uncertain_get(node, id, &note))
+        return 0;
+    history_hash((struct slice[TIERS_ALL]){ scratch->old[TIER_HQ] }, hash);
+    const bool same =
+        history_has_hash((struct slice[TIERS_ALL]){ fields_value(scratch, TIER_HQ) },
+                         slice_of(hash, sizeof hash));
+
+    return same && write_is_stand_in(scratch->old_salt, note.lost) ? note.lost : ~note.lost;
+}
+
+void uncertain_merge(struct node *node, const struct change *lost, const struct store_row *held,
+                     struct mp_writer *writer)
+{
+    struct mp_fields mine = mp_fields_of(held->value[TIER_HQ], RECORD_FIELDS_MAX, SIZE_MAX);
+    struct mp_fields theirs = mp_fields_of(lost->value[TIER_HQ], RECORD_FIELDS_MAX, SIZE_MAX);
+    struct uncertain note;
+    /* Only the directory that made the edits knows their fields. */
+    const bool known = uncertain_get(node, lost->id, &note) && note.lost == lost->seq;
+    const bool edited = !write_is_stand_in(held->salt, lost->seq);
+    const size_t map = mp_map_begin(writer);
+    bool has_mine = mp_fields_next(&mine);
+    bool has_theirs = mp_fields_next(&theirs);
+
+    while (has_mine || has_theirs) {
+        const int order = !has_mine     ? 1
+                          : !has_theirs ? -1
+                                        : slice_compare(mine.name, theirs.name);
+        const struct slice name = order <= 0 ? mine.name : theirs.name;
+        const bool keep = edited && (known ? uncertain_is_settled(&note, name) : order <= 0);
+
+        if (keep ? order <= 0 : order >= 0) {
+            mp_write_str(writer, name);
+            mp_write_raw(writer, keep ? mine.raw : theirs.raw);
+        }
+        has_mine = order <= 0 ? mp_fields_next(&mine) : has_mine;
+        has_theirs = order >= 0 ? mp_fields_next(&theirs) : has_theirs;
+    }
+    mp_map_end(writer, map);
 }

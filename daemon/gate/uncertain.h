@@ -10,6 +10,7 @@
 #include "proto/record.h"
 
 struct node;
+struct store_row;
 struct write_op;
 
 #define UNCERTAIN_SETTLED_MAX 32
@@ -43,5 +44,11 @@ enum status uncertain_note(struct node *node, const struct write_op *op,
                            const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Delete the notes of members who are gone, and old notes of members who have a name. */
 enum status uncertain_forget_old(struct node *node) MUST_CHECK;
+/* R21.25: return the mark for the edit in the scratch area, or 0 if no values are missing. */
+uint64_t uncertain_mark(struct node *node, const struct write_op *op,
+                        const uint8_t id[ID_SIZE]);
+/* Write tier hq of the lost row, but keep the fields of `held` that were edited meanwhile. */
+void uncertain_merge(struct node *node, const struct change *lost, const struct store_row *held,
+                     struct mp_writer *writer);
 
 #endif

@@ -380,12 +380,12 @@ static enum status put_again(struct node *node, struct change change, uint64_t *
 }
 
 enum status write_admitted(struct node *node, const struct write_op *op, const char *who,
-                           bool published, struct write_result *result)
+                           bool published, uint64_t stands_for, struct write_result *result)
 {
     static const uint8_t nil[] = { 0xc0 };
     const struct write_scratch *scratch = &node->batch->scratch;
     const struct slice local = op->remove ? SLICE_NONE : fields_value(scratch, TIER_CHAPTER);
-    struct change change = { .type = RECORD_MEMBER };
+    struct change change = { .type = RECORD_MEMBER, .seq = stands_for };
     enum status status = OK;
 
     if (op->recovered != NULL)

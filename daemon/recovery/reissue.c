@@ -31,6 +31,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/mp_fields.h"
 #include "proto/bug.h"
 #include "proto/members/day.h"
 
@@ -399,27 +400,41 @@ static enum status reissue_row(struct node *node, const struct change *row,
  * compared with the stand-in's own version. */
 static enum status complete_stand_in(struct node *node, const struct change *row)
 {
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_HQ].generation;
     struct store_txn *txn = &node->turn->txn;
+    uint8_t buffer[RECORD_SIZE_MAX];
+    struct change whole = *row;
+    struct mp_writer writer;
     struct store_offered put;
     struct store_row held;
     enum status status;
 
     if (row->type != RECORD_MEMBER || row->tiers != TIERS_BOTH ||
-        store_get_row(txn, feeds_own(node)->stored.tier[TIER_HQ].generation, row->id, &held) !=
-            OK ||
-        !write_is_stand_in(held.salt, row->seq) || !is_same(row, TIERS_FEDERATION, &held))
+        value_is_removal(row->value[TIER_HQ]) ||
+        store_get_row(txn, generation, row->id, &held) != OK ||
+        value_is_removal(held.value[TIER_HQ]) ||
+        !(write_is_stand_in(held.salt, row->seq) || write_is_stand_in(held.salt, ~row->seq)))
         return OK;
-    if (is_same(row, TIERS_BOTH, &held))
+    mp_writer_init(&writer, buffer, sizeof buffer);
+    uncertain_merge(node, row, &held, &writer);
+    if (writer.status != OK ||
+        mp_fields_of(mp_writer_bytes(&writer), RECORD_FIELDS_MAX, SIZE_MAX).reader.status != OK)
+        return OK; /* too large, so the member stays in the alarm */
+    whole.value[TIER_FEDERATION] = held.value[TIER_FEDERATION];
+    whole.value[TIER_HQ] = mp_writer_bytes(&writer);
+    if (is_same(&whole, TIERS_BOTH, &held))
         return uncertain_end(node, row->id);
     if ((status = store_get_offered(txn, row->id, &put)) != OK)
         return status;
-    if (put.put_seq != held.seq[TIER_HQ])
-        put = (struct store_offered){ .seq = held.seq[TIER_HQ] };
+    if (held.seq[TIER_HQ] < node->signing->epoch_first)
+        put = (struct store_offered){ .seq = held.seq[TIER_HQ], .put_seq = held.seq[TIER_HQ] };
+    const bool edited = put.put_seq != held.seq[TIER_HQ];
+
     put.with_hq = true;
     node->turn->counters.reissued++;
-    if ((status = reissue(node, row, TIERS_BOTH, &held, &put.put_seq)) == OK)
+    if ((status = reissue(node, &whole, TIERS_BOTH, &held, &put.put_seq)) == OK)
         status = uncertain_end(node, row->id);
-    return status == OK ? store_put_offered(txn, row->id, &put) : status;
+    return status == OK && !edited ? store_put_offered(txn, row->id, &put) : status;
 }
 
 static enum status look_at(struct node *node, const struct change *row,

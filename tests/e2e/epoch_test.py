@@ -330,14 +330,15 @@ def original_returns(copy_runs):
         fr.start()
         new = add(fr, name="New", email="new@example.org")["id"]
         put(fr, [{"op": "put", "id": changed, "fields": {"email": "changed@example.org"}},
-                 {"op": "put", "id": edited, "fields": {"email": "older@example.org"}}])
+                 {"op": "put", "id": edited, "fields": {"email": "older@example.org", "mail": "no"}}])
         f.agree(nodes=[fr, lu])
         fr.stop()
         f.hq.start()
         f.agree(nodes=[f.hq, lu])
         copy.start()
         wait_until(lambda: epoch_of(copy, "fr") == 2, 60, "the copy takes over")
-        put(copy, [{"op": "put", "id": edited, "fields": {"email": "newer@example.org"}}])
+        put(copy, [{"op": "put", "id": edited, "fields": {"email": "newer@example.org"}},
+                   {"op": "put", "id": changed, "fields": {"expires": "2090-12-31"}}])
 
         def addresses():
             return [members(f.hq, "fr")[i].get("email") for i in (new, changed, edited)]
@@ -353,6 +354,9 @@ def original_returns(copy_runs):
         fr.start()
         expected = ["new@example.org", "changed@example.org", "newer@example.org"]
         wait_until(lambda: addresses() == expected, 60, "the original's values return")
+        there = members(f.hq, "fr")
+        check(there[changed]["expires"] == "2090-12-31", "the renewal is lost")
+        check(there[edited].get("mail") == "no", "the unsubscription is lost")
         if not copy_runs:
             seen = offers_seen()
             copy.start()
