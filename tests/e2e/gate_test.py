@@ -298,6 +298,20 @@ def test_an_unchanged_list_keeps_the_result_of_a_merge():
             equal(hq.json("members", "show", ids[0])["status"], latest)
 
 
+def test_a_list_with_a_merged_life_member():
+    rows = [person(ANN, 1, member_class="student", expires=SOON),
+            person(BOB, 2, member_class="senior", expires="Lifetime")]
+    with Federation() as f:
+        hq = f.hq
+        hq.ctl("classes", "set", "student=no-vote", "senior=vote")
+        imported(hq, rows)
+        hq.ctl("members", "merge", *(member for _, member in by_name(hq, "id")))
+        imported(hq, rows, age_s=-2)
+        equal([(m["member_class"], m.get("expires")) for m in own_members(hq)], [("senior", None)])
+        code, text, _ = hq.ctl("export", "--diff", save(hq, rows), check=False)
+        check(code == 0, text)
+
+
 def test_a_merged_row_keeps_its_member_from_lapsing():
     with Federation() as f:
         hq = f.hq
@@ -345,7 +359,7 @@ def test_the_retention_rule_is_not_undone_by_a_list():
 if __name__ == "__main__":
     main(test_an_undo_or_a_review_adds_nobody_twice,
          test_a_merged_row_keeps_its_member_from_lapsing,
-         test_an_unchanged_list_keeps_the_result_of_a_merge,
+         test_an_unchanged_list_keeps_the_result_of_a_merge, test_a_list_with_a_merged_life_member,
          test_a_number_has_one_member, test_a_household_shares_a_number,
          test_writes_between_a_plan_and_its_changes, test_imports_take_turns, test_older_facts,
          test_the_retention_rule_is_not_undone_by_a_list, test_moved_and_merged_people_stay_out)

@@ -110,7 +110,8 @@ COMMAND(members_merge, "members", "merge", "KEEP OTHER [--dry-run] [--undo]",
         "Merges the member with the id OTHER into the member with the id KEEP, and\n"
         "removes OTHER. KEEP wins where both have a value. However, the result has the\n"
         "earliest join date, the latest end date with the status that follows from it,\n"
-        "and any unsubscription. Erasing KEEP later erases both histories.\n"
+        "the class of the current term, and any unsubscription. Erasing KEEP later\n"
+        "erases both histories.\n"
         "\n"
         "  --dry-run  show both records and the result, but change nothing\n"
         "  --undo     separate the two records again, within 30 days\n",

@@ -34,7 +34,8 @@ static enum exit_code send_rows(struct import *import, struct screening *screeni
 
         if (json_object_get(screening->kept, id) == NULL)
             (void)json_object_set_new(screening->kept, id, json_object());
-        if (json_flag(refusal, "gone") &&
+        /* A comparison, which has no preview, shows the rows of moved and erased people. */
+        if (json_flag(refusal, "gone") && (id[0] != '\0' || import->preview != NULL) &&
             json_object_setn_nocheck(import->gone_rows, (const char *)&line, sizeof line,
                                      json_object_get(screening->kept, id)) != 0)
             return state_no_memory(import);
@@ -109,8 +110,7 @@ enum exit_code gone_rows_find(struct import *import, bool *out_used)
     struct slice limits = SLICE_NONE;
     enum exit_code exit_code;
 
-    /* A comparison, which has no preview, shows the rows as they are. */
-    if (import->read_only || import->preview == NULL || import->gone_rows != NULL)
+    if (import->read_only || import->gone_rows != NULL)
         return EXIT_OK;
     if ((exit_code = session_send_raw(import->session, "import.limits",
                                       slice_of_text("\x80"))) != EXIT_OK ||

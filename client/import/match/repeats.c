@@ -515,8 +515,9 @@ static enum status load_winner(struct repeats *repeats, const struct group *grou
                                           &own.latest.recency[own.reading], own.keys) > 0;
     const bool renews =
         (winner->latest.has & ~own.latest.has & (RUNNING | PAID_UP)) && !group->any_ends;
+    const bool for_life = winner->latest.recency->key[RECENCY_EXPIRES] == DATE_MAX;
     const bool replaces =
-        renews || (is_later && (!(own.latest.has & PAID_UP) || group->any_ends));
+        renews || (is_later && (for_life || !(own.latest.has & PAID_UP) || group->any_ends));
     const size_t taken = replaces ? COUNT_OF(term) : is_later ? 1 : 0;
 
     for (size_t i = 0; i < taken && status == OK; i++)
