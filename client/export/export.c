@@ -82,10 +82,9 @@ static bool is_date(const char *name)
 /* The id lets an import find the member again. */
 static bool is_wanted(const struct export *export, const char *name)
 {
-    JSON_FOR_EACH (field, export->wanted) {
+    JSON_FOR_EACH (field, export->wanted)
         if (json_is_string(field) && strcasecmp(json_string_value(field), name) == 0)
             return true;
-    }
     return export->wanted == NULL || strcmp(name, "id") == 0;
 }
 

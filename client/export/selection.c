@@ -37,11 +37,8 @@ static json_t *distinct(const json_t *ids)
 {
     json_auto_t *seen = json_object();
     json_auto_t *list = json_array();
-    json_t *id;
-    size_t at;
 
-    json_array_foreach(ids, at, id)
-    {
+    JSON_FOR_EACH (id, ids) {
         const char *text = json_is_string(id) ? json_string_value(id) : "";
 
         if (json_object_get(seen, text) == NULL &&

@@ -14,8 +14,8 @@
  * so `break` works as usual. */
 #define JSON_FOR_EACH(item, array)                                                             \
     for (size_t item##_index = 0, item##_once = 1; item##_once; item##_once = 0)               \
-        for (const json_t *(item) = NULL;                                                      \
-             ((item) = json_array_get(array, item##_index)) != NULL; item##_index++)
+        for (json_t * (item) = NULL; ((item) = json_array_get(array, item##_index)) != NULL;   \
+             item##_index++)
 
 /* Return the value of key, or "", 0 or false if it is missing or has another type. */
 const char *json_text(const json_t *object, const char *key);

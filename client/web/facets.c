@@ -13,8 +13,6 @@ void endpoint_facets(const struct visitor *visitor, struct reply *reply, json_t 
 {
     json_t *result = NULL;
     enum exit_code exit_code;
-    json_t *row;
-    size_t at;
 
     (void)visitor;
     (void)json_object_set_new(args, "wait_ms", json_integer(ENDPOINT_INDEX_WAIT_MS));
@@ -23,8 +21,7 @@ void endpoint_facets(const struct visitor *visitor, struct reply *reply, json_t 
         reply_failed(reply, exit_code, NULL, out);
         return;
     }
-    json_array_foreach(json_object_get(result, "fields"), at, row)
-    {
+    JSON_FOR_EACH (row, json_object_get(result, "fields")) {
         if (header_usually_holds(json_text(row, "field"), HEADER_CONSENTS))
             (void)json_object_set_new(row, "consent", json_true());
         if (header_usually_holds(json_text(row, "field"), "last_name") &&

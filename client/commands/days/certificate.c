@@ -138,12 +138,9 @@ static bool add_dues(const json_t *summary)
     const json_t *rows = json_object_get(summary, "rows");
     char text[MONEY_TEXT_SIZE];
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        json_t *row = json_array_get(rows, i);
-
+    JSON_FOR_EACH (row, rows)
         if (json_is_integer(json_object_get(row, "amount")))
             json_set_text(row, "dues", money_format(json_count(row, "amount"), currency, text));
-    }
     return currency[0] != '\0';
 }
 

@@ -299,8 +299,7 @@ static enum exit_code run_days_list(struct session *session, struct arguments ar
     }
     if (options->form == OUTPUT_TEXT && terminal_width() != 0 && !options->verbose)
         time_format(time(NULL) - 366 * 86400L, oldest);
-    for (size_t i = 0; i < json_array_size(days); i++) {
-        json_t *day = json_array_get(days, i);
+    JSON_FOR_EACH (day, days) {
         const size_t missing = json_array_size(json_object_get(day, "missing"));
         const json_t *former = json_object_get(day, "former_rates");
         const json_t *latest = json_array_get(former, json_array_size(former) - 1);

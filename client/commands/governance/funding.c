@@ -33,8 +33,7 @@ static enum exit_code print_rows(const struct options *options,
     bool hidden = false;
     enum exit_code code;
 
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        json_t *row = json_array_get(rows, i);
+    JSON_FOR_EACH (row, rows) {
         const char *currency = json_text(row, "currency");
         char text[MONEY_TEXT_SIZE];
 

@@ -81,9 +81,7 @@ static size_t add_rows(struct table *table, const json_t *chapters, const char *
 {
     size_t count = 0;
 
-    for (size_t i = 0; i < json_array_size(chapters); i++) {
-        json_t *chapter = json_array_get(chapters, i);
-
+    JSON_FOR_EACH (chapter, chapters) {
         if (strcmp(json_text(chapter, "state"), state) != 0)
             continue;
         gather_remedies(chapter);
@@ -155,9 +153,7 @@ static enum exit_code print_one(const struct options *options, json_t *chapter)
     if (options->form == OUTPUT_TEXT)
         print_line("%s is %s%s%s", json_text(chapter, "chapter"), json_text(chapter, "state"),
                    since[0] == '\0' ? "" : " since ", since);
-    for (size_t i = 0; i < json_array_size(rules); i++) {
-        json_t *rule = json_array_get(rules, i);
-
+    JSON_FOR_EACH (rule, rules) {
         hide_undated(options, rule);
         join_seats(rule, "wanted");
         join_seats(rule, "found");

@@ -236,10 +236,9 @@ void preview_print_columns(const json_t *preview, bool verbose)
         any_extra |= json_flag(column, "extra");
     }
     print_line("Columns (in the file -> as stored):");
-    JSON_FOR_EACH (column, columns) {
+    JSON_FOR_EACH (column, columns)
         print_column(column, label_width + 4,
                      json_count(json_object_get(preview, "totals"), "members") > 0, verbose);
-    }
     if (any_extra)
         print_line("By default, only this chapter can see custom fields.");
     print_line(

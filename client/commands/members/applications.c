@@ -135,15 +135,11 @@ static enum exit_code find_questions(struct waiting *waiting)
     json_auto_t *args = json_object();
     CLEANUP(pages_done)
     struct pages pages = pages_of(waiting->rows.session, "review.list", args);
-    json_t *review;
-    size_t at;
 
     waiting->in_review = json_object();
     while (pages_next(&pages))
-        json_array_foreach(json_object_get(pages.reply, "reviews"), at, review)
-        {
+        JSON_FOR_EACH (review, json_object_get(pages.reply, "reviews"))
             (void)json_object_set_new(waiting->in_review, json_text(review, "id"), json_null());
-        }
     return pages.code;
 }
 
@@ -174,17 +170,15 @@ static void warn_of_obstacles(struct session *session, const json_t *not_receive
     const struct options *options = session_options(session);
     json_auto_t *status = session_look_up(session, "status", NULL, NULL);
 
-    JSON_FOR_EACH (item, json_object_get(status, "notices")) {
+    JSON_FOR_EACH (item, json_object_get(status, "notices"))
         if (strncmp(json_text(item, "code"), "applicants-", strlen("applicants-")) == 0)
             report_warning(options, "%s (%s)", json_text(item, "text"),
                            json_text(item, "remedy"));
-    }
-    JSON_FOR_EACH (item, json_object_get(status, "peers")) {
+    JSON_FOR_EACH (item, json_object_get(status, "peers"))
         if (strcmp(json_text(item, "state"), "up") != 0 &&
             json_object_get(not_received, json_text(item, "chapter")) != NULL)
             report_warning(options, "%s is offline, and gets its applicants when it is back",
                            json_text(item, "chapter"));
-    }
 }
 
 static enum exit_code list_waiting(struct waiting *waiting)

@@ -40,17 +40,14 @@ static enum exit_code renew_some(struct session *session, json_t *args, char **i
     json_auto_t *reply = NULL;
     json_auto_t *ops = json_array();
     json_t *list = json_array();
-    json_t *result;
     enum exit_code code;
-    size_t at;
 
     for (int i = 0; i < count; i++)
         (void)json_array_append_new(list, json_string(ids[i]));
     (void)json_object_set_new(args, "ids", list);
     if ((code = session_request(session, "members.renew", args, &reply)) != EXIT_OK)
         return code;
-    json_array_foreach(json_object_get(reply, "results"), at, result)
-    {
+    JSON_FOR_EACH (result, json_object_get(reply, "results")) {
         if (options->form != OUTPUT_JSON)
             print_result(options, result);
         written_report(options, result, json_text(result, "id"));

@@ -304,13 +304,10 @@ static enum exit_code run_who_sees(struct session *session, struct arguments arg
     if (options->form == OUTPUT_JSON) {
         print_json(stdout, result);
     } else {
-        for (size_t i = 0; i < json_array_size(fields); i++) {
-            json_t *field = json_array_get(fields, i);
-
+        JSON_FOR_EACH (field, fields)
             (void)json_object_set_new(
                 field, "seen_by",
                 words_of(json_object_get(field, "receivers"), json_text(field, "tier")));
-        }
         code = table_print_objects(options, columns, COUNT_OF(columns), fields);
         if (json_text(result, "sealed_for")[0] != '\0')
             report_notice(

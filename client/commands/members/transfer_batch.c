@@ -26,11 +26,7 @@ static void add_number(json_t *total, const char *key, const json_t *page)
 /* Add a row of "fields" or "warnings" to the row about the same thing, if there is one. */
 static void add_row(json_t *rows, json_t *row, const char *counter)
 {
-    json_t *earlier;
-    size_t i;
-
-    json_array_foreach(rows, i, earlier)
-    {
+    JSON_FOR_EACH (earlier, rows) {
         if (same_text(earlier, row, "field") && same_text(earlier, row, "tier") &&
             same_text(earlier, row, "code")) {
             add_number(earlier, counter, row);

@@ -69,8 +69,7 @@ enum exit_code removed_fetch(struct import *import, struct removed *removed)
     while (!interrupted() && pages_next(&pages)) {
         const json_t *members = json_object_get(pages.reply, "members");
 
-        for (size_t i = 0; i < json_array_size(members); i++) {
-            json_t *member = json_array_get(members, i);
+        JSON_FOR_EACH (member, members) {
             const json_t *own = json_object_get(member, "fields");
 
             if (is_wanted(import, member) &&

@@ -192,9 +192,8 @@ static bool is_suspended_by_list(const struct import *import,
     JSON_FOR_EACH (change, json_object_get(history, "changes")) {
         const json_t *status = NULL;
 
-        JSON_FOR_EACH (edit, json_object_get(change, "fields")) {
+        JSON_FOR_EACH (edit, json_object_get(change, "fields"))
             status = strcmp(json_text(edit, "field"), "status") == 0 ? edit : status;
-        }
         if (status == NULL && strcmp(json_text(change, "op"), "add") != 0)
             continue;
         if (json_count(change, "import") == 0)

@@ -380,9 +380,7 @@ bool known_lists_set_aside(struct import *import)
             continue;
         if (match->unwanted[at])
             ask_to_read(import, at, heading);
-        for (size_t i = 0; i < json_array_size(import->questions.list); i++) {
-            json_t *question = json_array_get(import->questions.list, i);
-
+        JSON_FOR_EACH (question, import->questions.list) {
             if (is_about(question, heading) &&
                 (match->unwanted[at] || json_flag(question, "blocking")))
                 again |= json_array_append(*waiting, question) == 0 &&
