@@ -14,6 +14,17 @@ static void put_big_endian(uint8_t *out, uint64_t number, size_t size)
         out[i] = (uint8_t)(number >> (8 * (size - 1 - i)));
 }
 
+void digest_parts(uint8_t *out, size_t size, struct slice a, struct slice b, struct slice c)
+{
+    crypto_generichash_state state;
+
+    crypto_generichash_init(&state, NULL, 0, size);
+    crypto_generichash_update(&state, a.data, a.size);
+    crypto_generichash_update(&state, b.data, b.size);
+    crypto_generichash_update(&state, c.data, c.size);
+    crypto_generichash_final(&state, out, size);
+}
+
 void digest_sum_clear(struct digest_sum *sum)
 {
     memset(sum, 0, sizeof *sum);
@@ -37,7 +48,6 @@ static void hash_leaf(const char *origin, enum tier tier, const struct change *c
     const struct slice value = change->value[tier];
     uint8_t lead[16 + 1 + CODE_SIZE + 1 + ID_SIZE + 8 + SALT_SIZE + 4] = { 0 };
     uint8_t *at = lead;
-    crypto_generichash_state state;
 
     ASSERT(change->tiers & 1u << tier);
     memcpy(at, tag, 16);
@@ -54,10 +64,7 @@ static void hash_leaf(const char *origin, enum tier tier, const struct change *c
         memcpy(at, change->salt, SALT_SIZE);
     at += SALT_SIZE;
     put_big_endian(at, value.size, 4);
-    crypto_generichash_init(&state, NULL, 0, HASH_SIZE);
-    crypto_generichash_update(&state, lead, sizeof lead);
-    crypto_generichash_update(&state, value.data, value.size);
-    crypto_generichash_final(&state, out_key, HASH_SIZE);
+    digest_parts(out_key, HASH_SIZE, slice_of(lead, sizeof lead), value, SLICE_NONE);
 }
 
 /* R13.22.  A real salt is random, so it is never this one. */
@@ -124,16 +131,12 @@ void digest_of(const struct digest_sum *sum, enum tier tier, uint8_t out_digest[
     static const uint8_t tag[16] = "chapterd sum 1";
     uint8_t stored[DIGEST_SUM_STORED_SIZE];
     uint8_t lead[9];
-    crypto_generichash_state state;
 
     digest_sum_store(sum, stored);
     lead[0] = (uint8_t)tier;
     put_big_endian(lead + 1, sum->count, 8);
-    crypto_generichash_init(&state, NULL, 0, HASH_SIZE);
-    crypto_generichash_update(&state, tag, sizeof tag);
-    crypto_generichash_update(&state, lead, sizeof lead);
-    crypto_generichash_update(&state, stored, EXPANDED_SIZE);
-    crypto_generichash_final(&state, out_digest, HASH_SIZE);
+    digest_parts(out_digest, HASH_SIZE, slice_of(tag, sizeof tag), slice_of(lead, sizeof lead),
+                 slice_of(stored, EXPANDED_SIZE));
 }
 
 void digest_sum_store(const struct digest_sum *sum, uint8_t out[DIGEST_SUM_STORED_SIZE])

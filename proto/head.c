@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* head.c - Sign, decode and verify heads and heartbeats. */
 #include "proto/head.h"
+#include "proto/digest.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -13,13 +14,8 @@ static const uint8_t envelope_version = ENVELOPE_VERSION;
 
 static void hash_body(struct slice body, uint8_t out_hash[HASH_SIZE])
 {
-    crypto_generichash_state state;
-
-    crypto_generichash_init(&state, NULL, 0, HASH_SIZE);
-    crypto_generichash_update(&state, head_tag, sizeof head_tag);
-    crypto_generichash_update(&state, &envelope_version, 1);
-    crypto_generichash_update(&state, body.data, body.size);
-    crypto_generichash_final(&state, out_hash, HASH_SIZE);
+    digest_parts(out_hash, HASH_SIZE, slice_of(head_tag, sizeof head_tag),
+                 slice_of(&envelope_version, 1), body);
 }
 
 void head_sign(struct head *head, const struct sign_key *key, struct signed_head *out_signed)

@@ -3,6 +3,7 @@
 #include "proto/token.h"
 #include "proto/base/text_line.h"
 #include "proto/base/words.h"
+#include "proto/digest.h"
 
 #include <sodium.h>
 #include <stdlib.h>
@@ -48,12 +49,8 @@ enum status genesis_read(struct slice bytes, struct genesis *out_genesis)
 void genesis_federation(struct slice bytes, uint8_t out_federation[HASH_SIZE])
 {
     static const uint8_t tag[16] = "chapterd gen 1";
-    crypto_generichash_state state;
 
-    crypto_generichash_init(&state, NULL, 0, HASH_SIZE);
-    crypto_generichash_update(&state, tag, sizeof tag);
-    crypto_generichash_update(&state, bytes.data, bytes.size);
-    crypto_generichash_final(&state, out_federation, HASH_SIZE);
+    digest_parts(out_federation, HASH_SIZE, slice_of(tag, sizeof tag), bytes, SLICE_NONE);
 }
 
 /* --- tokens ------------------------------------------------------------------------------- */
@@ -61,12 +58,9 @@ void genesis_federation(struct slice bytes, uint8_t out_federation[HASH_SIZE])
 void token_secret_hash(const uint8_t secret[TOKEN_SECRET_SIZE], uint8_t out_hash[HASH_SIZE])
 {
     static const uint8_t tag[16] = "chapterd tok 1";
-    crypto_generichash_state state;
 
-    crypto_generichash_init(&state, NULL, 0, HASH_SIZE);
-    crypto_generichash_update(&state, tag, sizeof tag);
-    crypto_generichash_update(&state, secret, TOKEN_SECRET_SIZE);
-    crypto_generichash_final(&state, out_hash, HASH_SIZE);
+    digest_parts(out_hash, HASH_SIZE, slice_of(tag, sizeof tag),
+                 slice_of(secret, TOKEN_SECRET_SIZE), SLICE_NONE);
 }
 
 enum status token_format(const struct token *token, char *out_text, size_t out_size)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* wire_write.c - Encode messages between nodes. */
+#include <endian.h>
 #include <sodium.h>
 #include <string.h>
 
@@ -185,12 +186,6 @@ void wire_write_closure(struct mp_writer *writer, struct slice closure)
     mp_write_bin(writer, closure.data, closure.size);
 }
 
-static void put_u64(uint8_t out[8], uint64_t number)
-{
-    for (int i = 0; i < 8; i++)
-        out[i] = (uint8_t)(number >> (8 * (7 - i)));
-}
-
 void wire_vector_hash(const struct wire_hello_entry *entries, size_t count,
                       uint8_t out_hash[HASH_SIZE])
 {
@@ -205,8 +200,8 @@ void wire_vector_hash(const struct wire_hello_entry *entries, size_t count,
         if (entries[i].epoch == 0)
             continue;
         memcpy(element, entries[i].origin, CODE_SIZE);
-        put_u64(element + CODE_SIZE, entries[i].epoch);
-        put_u64(element + CODE_SIZE + 8, entries[i].seq);
+        const uint64_t position[] = { htobe64(entries[i].epoch), htobe64(entries[i].seq) };
+        memcpy(element + CODE_SIZE, position, sizeof position);
         memcpy(element + CODE_SIZE + 16, entries[i].hash, HASH_SIZE);
         crypto_generichash_update(&state, element, sizeof element);
     }

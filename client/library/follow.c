@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* follow.c - Follow a feed, and convert the protocol's message into named values. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -2,7 +2,6 @@
 /* merge_fields.c - Choose the value of each field when two records become one. */
 #include "daemon/members/merge_fields.h"
 #include "daemon/gate/member_class.h"
-#include "proto/base/date.h"
 #include "proto/members/application.h"
 #include "proto/members/link_rule.h"
 #include "proto/members/person.h"

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day.c - Encode the declaration and the signed result of a count date. */
 #include "proto/members/day.h"
+#include "proto/digest.h"
 #include "proto/envelope.h"
 #include "proto/members/tally.h"
 
@@ -15,17 +16,13 @@ void day_id_of(const uint8_t federation[HASH_SIZE], enum record_type type, const
                const char *code, int32_t date, uint8_t out_id[ID_SIZE])
 {
     uint8_t rest[1 + 2 * CODE_SIZE + 4] = { (uint8_t)type };
-    crypto_generichash_state state;
 
     memcpy(rest + 1, origin, strnlen(origin, CODE_SIZE - 1));
     memcpy(rest + 1 + CODE_SIZE, code, strnlen(code, CODE_SIZE - 1));
     for (size_t i = 0; i < 4; i++)
         rest[sizeof rest - 1 - i] = (uint8_t)((uint32_t)date >> 8 * i);
-    crypto_generichash_init(&state, NULL, 0, ID_SIZE);
-    crypto_generichash_update(&state, day_tag, sizeof day_tag);
-    crypto_generichash_update(&state, federation, HASH_SIZE);
-    crypto_generichash_update(&state, rest, sizeof rest);
-    crypto_generichash_final(&state, out_id, ID_SIZE);
+    digest_parts(out_id, ID_SIZE, slice_of(day_tag, sizeof day_tag),
+                 slice_of(federation, HASH_SIZE), slice_of(rest, sizeof rest));
     uuid_mark_v8(out_id);
 }
 

@@ -12,13 +12,6 @@ static bool get_text(struct slice map, const char *key, size_t size_max, struct 
     return true;
 }
 
-static bool get_date(struct slice map, const char *key, int32_t *out_days)
-{
-    struct slice text;
-
-    return mp_map_get_text(map, key, &text) && date_parse(text, out_days);
-}
-
 static void write_text(struct mp_writer *writer, const char *key, struct slice text)
 {
     if (text.size == 0)
@@ -69,8 +62,9 @@ bool office_read(const struct change *record, struct office *out_office)
 
     if (!get_text(value, "body", SEAT_TEXT_MAX, &office.body) ||
         !get_text(value, "seat", SEAT_TEXT_MAX, &office.seat) ||
-        !get_date(value, "begins", &office.begins) ||
-        (mp_map_get(value, "ends").size != 0 && !get_date(value, "ends", &office.ends)) ||
+        !date_parse(mp_map_text(value, "begins"), &office.begins) ||
+        (mp_map_get(value, "ends").size != 0 &&
+         !date_parse(mp_map_text(value, "ends"), &office.ends)) ||
         office.ends < office.begins)
         return false;
     (void)get_text(value, "appointed_by", SEAT_TEXT_MAX, &office.appointed_by);
@@ -314,7 +308,7 @@ void rules_read(struct slice value, struct rules *out_rules)
 
         mp_reader_init(&reader, mp_map_get(map, "wanted"));
         rule_read(&reader, kind, out_rules);
-        rule->set = reader.status == OK && get_date(map, "since", &rule->since);
+        rule->set = reader.status == OK && date_parse(mp_map_text(map, "since"), &rule->since);
         if (rule->set && kind == RULE_OFFICES)
             read_seat_history(mp_map_get(map, "history"), out_rules);
         else if (rule->set)

@@ -476,15 +476,34 @@ static void test_roster_id(void **state)
     assert_string_equal(text, "115beb431762828495d31c2d9d70d5aa");
 }
 
+static void test_an_unknown_type_is_written_as_its_number(void **state)
+{
+    uint8_t bytes[32];
+    struct mp_writer writer;
+
+    (void)state;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    record_type_write(&writer, RECORD_MEMBER);
+    record_type_write(&writer, (enum record_type)200);
+    assert_true(slice_is_text(mp_writer_bytes(&writer), "\244type\246member\244type\243200"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_names),          cmocka_unit_test(test_removal),
-        cmocka_unit_test(test_change_forms),   cmocka_unit_test(test_change_refusals),
-        cmocka_unit_test(test_values),         cmocka_unit_test(test_value_limits),
-        cmocka_unit_test(test_member_facts),   cmocka_unit_test(test_facts_of_nothing),
-        cmocka_unit_test(test_roster_entry),   cmocka_unit_test(test_roster_fields),
-        cmocka_unit_test(test_roster_removal), cmocka_unit_test(test_roster_id),
+        cmocka_unit_test(test_names),
+        cmocka_unit_test(test_an_unknown_type_is_written_as_its_number),
+        cmocka_unit_test(test_removal),
+        cmocka_unit_test(test_change_forms),
+        cmocka_unit_test(test_change_refusals),
+        cmocka_unit_test(test_values),
+        cmocka_unit_test(test_value_limits),
+        cmocka_unit_test(test_member_facts),
+        cmocka_unit_test(test_facts_of_nothing),
+        cmocka_unit_test(test_roster_entry),
+        cmocka_unit_test(test_roster_fields),
+        cmocka_unit_test(test_roster_removal),
+        cmocka_unit_test(test_roster_id),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

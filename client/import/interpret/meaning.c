@@ -13,7 +13,6 @@
 #include "client/import/interpret/plain.h"
 #include "client/import/interpret/reading.h"
 #include "client/import/languages/vocabulary.h"
-#include "client/import/text.h"
 
 static const struct meaning unknown = { .understood = false };
 static const struct meaning nothing = { .understood = true };

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "client/import/match/recency.h"
-#include "client/import/text.h"
 #include "proto/members/person.h"
 
 #define GENERATION_YEARS 15

@@ -7,6 +7,7 @@
 #include "daemon/members/tags.h"
 #include "proto/members/classes.h"
 
+#include <ctype.h>
 #include <string.h>
 
 /* Shorter texts, such as "Ada", occur in ids by chance. */
@@ -64,17 +65,11 @@ static bool read_free_text(const struct field_view *field, struct slice *out_tex
            field_view_text(field, out_text);
 }
 
-static bool is_digit(uint8_t byte)
-{
-    return byte >= '0' && byte <= '9';
-}
-
 /* A space between digits, as in a phone number, does not end a word. */
 static bool ends_word(struct slice text, size_t at)
 {
-    return text.data[at] <= ' ' &&
-           !(text.data[at] == ' ' && at != 0 && at + 1 < text.size &&
-             is_digit(text.data[at - 1]) && is_digit(text.data[at + 1]));
+    return text.data[at] <= ' ' && !(text.data[at] == ' ' && at != 0 && at + 1 < text.size &&
+                                     isdigit(text.data[at - 1]) && isdigit(text.data[at + 1]));
 }
 
 /* Append each word with a space after it, so that "Ann" is not found in "plan next".  Returns

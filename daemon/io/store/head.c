@@ -34,10 +34,8 @@ static enum status count_heads(struct store_txn *txn, struct slice prefix, size_
     while (status == OK && (status = table_scan_next(&scan, &key, &value)) == OK &&
            slice_begins(key, prefix))
         count++;
-    if (status != OK && status != NOT_FOUND)
-        return status;
     *out_count = count;
-    return OK;
+    return status == NOT_FOUND ? OK : status;
 }
 
 static enum status delete_oldest(struct store_txn *txn, struct slice prefix)
@@ -111,10 +109,8 @@ enum status store_list_heads(struct store_txn *txn, const char *origin, struct s
         head->size = (uint16_t)value.size;
         memcpy(head->bytes, value.data, value.size);
     }
-    if (status != OK && status != NOT_FOUND)
-        return status;
     *out_count = count;
-    return OK;
+    return status == NOT_FOUND ? OK : status;
 }
 
 /* --- evidence ---------------------------------------------------------------------------- */
@@ -181,8 +177,6 @@ enum status store_list_evidence(struct store_txn *txn, const char *origin,
            (status = table_scan_next(&scan, &key, &value)) == OK && slice_begins(key, prefix))
         if ((status = evidence_decode(value, out[count++])) != OK)
             return status;
-    if (status != OK && status != NOT_FOUND)
-        return status;
     *out_count = count;
-    return OK;
+    return status == NOT_FOUND ? OK : status;
 }
