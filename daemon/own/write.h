@@ -76,8 +76,8 @@ struct write_op write_op_put(enum write_source source, const uint8_t id[ID_SIZE]
 struct write_op write_op_remove(enum write_source source, const uint8_t id[ID_SIZE]);
 
 /* Store the change to the member in the scratch area, with its history.  Only the gate may call
- * this.  `published` is false if only fields of tier chapter have changed.  `stands_for` is from
- * uncertain_mark(). */
+ * this.  `published` is false if only fields of tier chapter have changed.  `stands_for` is
+ * from uncertain_mark(). */
 enum status write_admitted(struct node *node, const struct write_op *op, const char *who,
                            bool published, uint64_t stands_for,
                            struct write_result *result) MUST_CHECK;

@@ -330,7 +330,8 @@ def original_returns(copy_runs):
         fr.start()
         new = add(fr, name="New", email="new@example.org")["id"]
         put(fr, [{"op": "put", "id": changed, "fields": {"email": "changed@example.org"}},
-                 {"op": "put", "id": edited, "fields": {"email": "older@example.org", "mail": "no"}}])
+                 {"op": "put", "id": edited,
+                  "fields": {"email": "older@example.org", "mail": "no"}}])
         f.agree(nodes=[fr, lu])
         fr.stop()
         f.hq.start()
