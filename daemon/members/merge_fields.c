@@ -64,13 +64,13 @@ static bool is_endless(const struct side *side)
 
 /* An active record without an end date is either a life member's or incomplete.  It outlasts a
  * membership that is over, so that the person stays a member, but not one that is running. */
-static bool outlasts(const struct side *one, const struct side *other, int32_t today)
+static bool outlasts(const struct side *a, const struct side *b, int32_t today)
 {
-    const struct side *dated = is_endless(one) ? other : one;
+    const struct side *dated = is_endless(a) ? b : a;
 
-    if (one->expires == other->expires || is_endless(one) == is_endless(other))
-        return one->expires > other->expires;
-    return (dated->expires >= today) == (dated == one);
+    if (a->expires == b->expires || is_endless(a) == is_endless(b))
+        return a->expires > b->expires;
+    return (dated->expires >= today) == (dated == a);
 }
 
 static bool is_over(const struct side *side, const struct membership_dates *dates)
