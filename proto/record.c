@@ -2,7 +2,6 @@
 /* record.c - Encode changes and roster entries, and extract the facts for the member counts. */
 #include "proto/record.h"
 #include "proto/base/mp_fields.h"
-#include "proto/digest.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -363,10 +362,14 @@ void roster_id_of(const uint8_t federation[HASH_SIZE], const char *code,
 {
     static const uint8_t tag[16] = "chapterd rid 1";
     char padded[CODE_SIZE] = { 0 };
+    crypto_generichash_state state;
 
     memcpy(padded, code, strnlen(code, CODE_SIZE - 1));
-    digest_parts(out_id, ID_SIZE, slice_of(tag, sizeof tag), slice_of(federation, HASH_SIZE),
-                 slice_of(padded, sizeof padded));
+    crypto_generichash_init(&state, NULL, 0, ID_SIZE);
+    crypto_generichash_update(&state, tag, sizeof tag);
+    crypto_generichash_update(&state, federation, HASH_SIZE);
+    crypto_generichash_update(&state, (const uint8_t *)padded, sizeof padded);
+    crypto_generichash_final(&state, out_id, ID_SIZE);
     uuid_mark_v8(out_id);
 }
 
