@@ -174,9 +174,7 @@ bool roll_next(struct roll *roll, struct roll_row *out)
     return false;
 }
 
-/* Get this chapter's figures for the count date. */
-static enum exit_code get_own_figures(struct session *session, const char *date,
-                                      struct roll *out)
+static enum exit_code get_figures(struct session *session, const char *date, struct roll *out)
 {
     json_auto_t *args = json_pack("{ss}", "date", date);
     json_auto_t *nothing = json_object();
@@ -187,9 +185,10 @@ static enum exit_code get_own_figures(struct session *session, const char *date,
     if ((code = session_request(session, "days.show", args, &day)) != EXIT_OK ||
         (code = session_request(session, "status", nothing, &status)) != EXIT_OK)
         return code;
-    out->figures =
-        json_deep_copy(json_find(json_object_get(day, "chapters"), "chapter",
-                                 json_text(json_object_get(status, "node"), "chapter")));
+    const char *own = json_text(json_object_get(status, "node"), "chapter");
+
+    out->figures = json_deep_copy(
+        out->all ? day : json_find(json_object_get(day, "chapters"), "chapter", own));
     return EXIT_OK;
 }
 
@@ -207,8 +206,7 @@ enum exit_code roll_read(struct session *session, const char *date, const json_t
         return EXIT_USAGE;
     if ((code = report_temporary(session_options(session), fetch_rows(&pages, out))) !=
             EXIT_OK ||
-        (code = pages.code) != EXIT_OK ||
-        (!out->all && (code = get_own_figures(session, date, out)) != EXIT_OK))
+        (code = pages.code) != EXIT_OK || (code = get_figures(session, date, out)) != EXIT_OK)
         return code;
     out->summary = json_incref(json_object_get(pages.reply, "voter_list"));
     out->voters = voters_in(&out->electorate, out->all ? out->summary : out->figures);

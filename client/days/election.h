@@ -42,8 +42,8 @@ struct roll {
     uint64_t offset;
     struct sorter *sharing; /* high: a number; value: an earlier one with the same mailbox */
     struct sort_record next_sharing;
-    json_t *summary;        /* with `all`, the key "voter_list"; `figures` is then NULL */
-    json_t *figures;        /* this chapter's figures, as in "days.show" */
+    json_t *summary;        /* with `all`, the key "voter_list" */
+    json_t *figures;        /* from "days.show": this chapter's, or with `all` the date's */
     struct ballots ballots; /* like `gone`, complete once all rows have been read */
     uint64_t voters;        /* as the quorum counts them */
     uint64_t gone; /* voters who have been removed, erased or transferred since the count */

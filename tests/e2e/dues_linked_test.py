@@ -219,7 +219,27 @@ def test_only_voters_are_noted_as_expired():
         f.signed(DAY)
         hq.ctl("days", "close", DAY)
         has(hq.ctl("roll", "quorum", DAY, "50")[1], "before the count date: 2", "Jeune Étudiant")
+        has(hq.ctl("roll", "export", DAY, "--all")[2], "before the count date: 2")
         has(fr.ctl("roll", "export", DAY, "--kind", "individual")[2], "before the count date: 1")
+
+
+def test_an_unpaid_chapter_fee_hides_no_expired_member_of_hq():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("members", "year", "grace_days=30")
+        fr.ctl("members", "year", "fee=chapter")
+        ann = approve(fr, sign_up(hq, "Ann Lee", "fr", expires="2032-12-31"))
+        becomes(fr, ann, hq_link="home")
+        fr.ctl("members", "edit", ann, "expires=" + EXPIRED)
+        for name in "Bea Roy", "Cem Oz":
+            hq.add(name=name, expires=EXPIRED)
+        hq.ctl("days", "declare", DAY, *RATES)
+        f.agree()
+        f.pass_to(DAY)
+        f.signed(DAY)
+        equal([(row["chapter"], row["expired"], row["members"], row["amount"])
+               for row in hq.json("days", "close", DAY)["review"]],
+              [("hq", 2, 2, 0), ("fr", 1, 1, 1000)])
 
 
 def test_a_later_end_date_at_the_chapter():
@@ -262,4 +282,5 @@ if __name__ == "__main__":
     main(test_billed_once_and_one_vote, test_hq_checks_and_counts_linked_members,
          test_shares_follow_hq, test_expired_members_of_two_chapters,
          test_a_later_end_date_at_the_chapter,
+         test_an_unpaid_chapter_fee_hides_no_expired_member_of_hq,
          test_only_voters_are_noted_as_expired, test_no_dues_are_in_doubt_without_a_home)

@@ -226,6 +226,20 @@ static void add_reasons(const struct review *review, const struct tally_record *
         (void)day_classes_difference(record->claimed, hqs, terms->paid_up, doubted);
 }
 
+/* A share's expired members may owe only the chapter's own fee, so HQ prefers its list. */
+static uint64_t expired_without_home(const struct review *review,
+                                     const struct tally_record *record, enum ledger_slot slot)
+{
+    const struct counted_list list = counted_lists_get(review->node, &record->tally, slot);
+    const int64_t moved = review->homes->expired[feeds_find(review->node, "hq")];
+    uint64_t count = 0;
+
+    for (size_t i = 0; i < list.count; i++)
+        count +=
+            (list.entries[i].flags & ENTRY_EXPIRED) && (list.entries[i].flags & ENTRY_UNBILLED);
+    return list.count != 0 ? count : day_expired_members(record) + (uint64_t)moved;
+}
+
 static void review_chapter(struct review *review, size_t index, const char *problem)
 {
     struct day_terms terms = review->day->result.terms;
@@ -253,11 +267,9 @@ static void review_chapter(struct review *review, size_t index, const char *prob
             breakdown_add(&review->with_home, &share);
     }
     add_reasons(review, &entry.record, slot, row, &doubted);
-    /* A share also has the members who owe only the chapter's own fee. */
-    row->expired =
-        day_expired_members(&entry.record) +
-        (is_billed ? breakdown_sum(&billed, HQ_LINK_HOME, NULL).expired
-                   : (uint64_t)review->homes->expired[feeds_find(review->node, "hq")]);
+    row->expired = is_billed ? day_expired_members(&entry.record) +
+                                   breakdown_sum(&billed, HQ_LINK_HOME, NULL).expired
+                             : expired_without_home(review, &entry.record, slot);
     if (!row->doubts_all) {
         breakdown_keep_expired(&billed);
     } else if (!is_billed) { /* the members without a home are in doubt, but have no dues */
