@@ -14,16 +14,21 @@ enum paid_time_loss paid_time_loss(struct paid_term stored, struct paid_term giv
                                    int32_t today)
 {
     const enum member_status status = member_status_of(given.status);
+    const bool is_ended = status == MEMBER_LEFT || status == MEMBER_SUSPENDED;
     int32_t stored_end;
     int32_t given_end;
 
+    /* Without an end date, the stored record is either a life member's or incomplete. */
     if (!date_parse(stored.expires, &stored_end))
-        return PAID_TIME_SAFE;
+        return member_status_of(stored.status) == MEMBER_ACTIVE && !is_ended &&
+                       date_parse(given.expires, &given_end) && given_end < today
+                   ? PAID_TIME_CORRECTED
+                   : PAID_TIME_SAFE;
     if (!date_parse(given.expires, &given_end))
         given_end = stored_end;
     /* A resignation or a suspension may cut a term short.  One that is long past may be from
      * before the member rejoined. */
-    if (status == MEMBER_LEFT || status == MEMBER_SUSPENDED)
+    if (is_ended)
         return paid_time_runs(stored, today) && today - given_end >= PAID_TIME_CORRECTION_DAYS
                    ? PAID_TIME_LAPSED
                    : PAID_TIME_SAFE;

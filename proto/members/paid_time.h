@@ -17,7 +17,7 @@ struct paid_term {
 
 enum paid_time_loss {
     PAID_TIME_SAFE,
-    PAID_TIME_CORRECTED,    /* the end date moves back by a few days */
+    PAID_TIME_CORRECTED, /* the end date moves back by a few days, or a first one has passed */
     PAID_TIME_EARLIER_TERM, /* the record describes a term before the last renewal */
     PAID_TIME_LAPSED        /* a paid-up member is no longer active */
 };

@@ -214,6 +214,15 @@ def contradicting_rows_are_rejected(c):
     check(c.only("status") == [("suspended",)], c.members())
 
 
+def a_life_membership_ends_with_a_warning(c):
+    c.reset({"name": "Nora Petit", "email": "nora@example.org"})
+    for status, end, warnings in (("", LATER, []), ("left", "2019-12-31", []),
+                                  ("", "2019-12-31", ["ends-earlier"])):
+        result = c.run(["name,email,status,expires",
+                        "Nora Petit,nora@example.org,%s,%s" % (status, end)], apply=False)
+        check(result["changed"] == 1 and codes(result, "warnings") == warnings, result)
+
+
 def newer_dates_stay(c):
     c.reset({"name": "Nora Petit", "email": "nora@example.org", "joined": "2015-03-14",
              "expires": LATER, "country": "FR"})
@@ -284,6 +293,7 @@ def test_lists():
                      a_shared_number_does_not_let_an_old_row_win,
                      terms_tell_namesakes_from_renewals,
                      the_latest_answer_about_mail_counts, contradicting_rows_are_rejected,
+                     a_life_membership_ends_with_a_warning,
                      newer_dates_stay, an_old_file_is_a_warning, implausible_results_are_questions,
                      an_erased_person_stays_erased, other_spellings_are_found):
             case(Chapter(f))

@@ -36,7 +36,10 @@ static void test_losses_of_an_active_member(void **state)
         const char *stored_end, *status, *end;
         enum paid_time_loss loss;
     } rows[] = {
-        { "", "lapsed", "2020-01-01", PAID_TIME_SAFE },
+        { "", "lapsed", "2020-01-01", PAID_TIME_CORRECTED },
+        { "", "", "2031-06-29", PAID_TIME_CORRECTED },
+        { "", "", "2031-06-30", PAID_TIME_SAFE },
+        { "", "left", "2020-01-01", PAID_TIME_SAFE },
         { "2031-12-31", "active", "", PAID_TIME_SAFE },
         { "2031-12-31", "active", "2032-12-31", PAID_TIME_SAFE },
         { "2031-12-31", "active", "2031-12-04", PAID_TIME_CORRECTED },

@@ -97,6 +97,11 @@ static void note_older_dates(struct import *import, uint64_t line)
                     "the row replaces the end date %.*s with an earlier one. If the member has "
                     "renewed, remove the row from the list",
                     (int)stored.size, (const char *)stored.data);
+    } else if (import->plan.loss == PAID_TIME_CORRECTED && stored.size == 0) {
+        import->counts.warnings++;
+        notices_add(&import->notices, line, label_of(import, columns->expires), ENDS_EARLIER,
+                    "the member had no end date, and gets one that has passed. For a life "
+                    "member, write \"lifetime\" in the list");
     }
 }
 
