@@ -372,6 +372,14 @@ enum exit_code session_receive_if_known(struct session *session, struct slice *o
     return receive(session, true, out_result);
 }
 
+enum exit_code session_ask_if_known(struct session *session, const char *command,
+                                    struct slice *out_result)
+{
+    const enum exit_code code = session_send_raw(session, command, slice_of_text("\x80"));
+
+    return code == EXIT_OK ? receive(session, true, out_result) : code;
+}
+
 static enum exit_code unpack(const struct session *session, struct slice result,
                              json_t **out_result)
 {

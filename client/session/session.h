@@ -76,6 +76,9 @@ enum exit_code session_receive_raw(struct session *session,
  * know the request. */
 enum exit_code session_receive_if_known(struct session *session,
                                         struct slice *out_result) MUST_CHECK;
+/* Send a request without arguments, and receive the reply in that way. */
+enum exit_code session_ask_if_known(struct session *session, const char *command,
+                                    struct slice *out_result) MUST_CHECK;
 /* Report a reply that the caller cannot decode, and return the exit code. */
 enum exit_code session_report_malformed(const struct session *session);
 

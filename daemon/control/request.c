@@ -126,6 +126,17 @@ enum status request_unknown_chapter(struct request *request, const char *code)
                           "no chapter has the code %s; did you mean %s?", code, meant);
 }
 
+enum status request_limit(struct request *request, uint64_t *out_limit)
+{
+    const struct argument *limit = ARGUMENT(request, limit);
+
+    if (limit->given && limit->number == 0)
+        return request_error(request, USAGE, "omit the limit", "\"limit\" must be at least 1");
+    *out_limit = limit->given && limit->number < CONTROL_PAGE_ROWS_MAX ? limit->number
+                                                                       : CONTROL_PAGE_ROWS_MAX;
+    return OK;
+}
+
 enum status request_feed(struct request *request, const struct argument *chapter,
                          uint32_t *out_feed)
 {

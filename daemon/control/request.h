@@ -237,6 +237,8 @@ enum status request_refuse(struct request *request, struct refusal refusal, enum
 const char *request_quote(struct slice text, char out[CONTROL_QUOTE_SIZE]);
 /* Report an unknown chapter and suggest the closest code.  Returns NOT_FOUND. */
 enum status request_unknown_chapter(struct request *request, const char *code);
+/* Get the most rows that a page may have.  A limit of 0 sets the error. */
+enum status request_limit(struct request *request, uint64_t *out_limit) MUST_CHECK;
 /* Find the feed of a chapter argument, or NO_PEER if the argument was not given.  An unknown
  * chapter sets the error and returns NOT_FOUND. */
 enum status request_feed(struct request *request, const struct argument *chapter,

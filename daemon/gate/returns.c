@@ -236,18 +236,6 @@ enum status returns_check_id(struct node *node, const struct write_op *op,
 
 /* --- by details --------------------------------------------------------------------------- */
 
-static const struct {
-    const char *field;
-    enum erased_kind kind;
-} traits[] = { { "email", ERASED_EMAIL },
-               { "external_id", ERASED_EXTERNAL_ID },
-               { "name", ERASED_NAME } };
-
-const char *returns_field(size_t index)
-{
-    return index < COUNT_OF(traits) ? traits[index].field : NULL;
-}
-
 /* Find a field whose value matches an erased person.  The name is compared only for a new
  * member without an e-mail address or external id, where nothing else tells people apart. */
 static enum status find_erased(struct node *node, const struct write_op *op,
@@ -261,21 +249,21 @@ static enum status find_erased(struct node *node, const struct write_op *op,
     *out_erased = ERASED_NOT;
     if (!node->erased->any)
         return OK;
-    for (size_t i = 0; i < COUNT_OF(traits) && status == OK; i++) {
+    for (size_t i = 0; i < ERASED_TRAIT_COUNT && status == OK; i++) {
         struct slice text;
 
-        if ((traits[i].kind == ERASED_NAME && (told_apart || !is_new)) ||
+        if ((erased_traits[i].kind == ERASED_NAME && (told_apart || !is_new)) ||
             !(op->source == FROM_SCREENING
-                  ? mp_map_get_text(op->fields, traits[i].field, &text)
-                  : fields_new_text(scratch, traits[i].field, &text)) ||
+                  ? mp_map_get_text(op->fields, erased_traits[i].field, &text)
+                  : fields_new_text(scratch, erased_traits[i].field, &text)) ||
             text.size == 0)
             continue;
         told_apart = true;
-        status = erased_find(node, traits[i].kind, text, out_erased);
-        if (status == OK && *out_erased == ERASED_NOT && traits[i].kind == ERASED_NAME)
+        status = erased_find(node, erased_traits[i].kind, text, out_erased);
+        if (status == OK && *out_erased == ERASED_NOT && erased_traits[i].kind == ERASED_NAME)
             status = erased_find_respelled(node, text, out_erased);
         if (status != OK || *out_erased != ERASED_NOT) {
-            *out_field = traits[i].field;
+            *out_field = erased_traits[i].field;
             return status;
         }
     }

@@ -26,7 +26,5 @@ enum status returns_check_id(struct node *node, const struct write_op *op,
 /* Check the fields of a put, after fields_merge() unless the put is only screened. */
 enum status returns_check_person(struct node *node, const struct write_op *op,
                                  struct write_result *result) MUST_CHECK;
-/* Return the name of a field that can identify such a person, or NULL after the last. */
-const char *returns_field(size_t index);
 
 #endif

@@ -312,12 +312,6 @@ enum status reviews_answer(struct node *node, const uint8_t id[ID_SIZE], enum re
 static enum status tells_of_erased(struct node *node, const struct review *review,
                                    bool *out_tells)
 {
-    static const struct {
-        const char *field;
-        enum erased_kind kind;
-    } traits[] = { { "email", ERASED_EMAIL },
-                   { "external_id", ERASED_EXTERNAL_ID },
-                   { "name", ERASED_NAME } };
     enum erased_how erased = ERASED_NOT;
     bool told_apart = false;
     enum status status;
@@ -326,15 +320,15 @@ static enum status tells_of_erased(struct node *node, const struct review *revie
     status = erased_find(node, ERASED_ID, slice_of(review->id, ID_SIZE), &erased);
     if (status == OK && erased == ERASED_NOT && review->has_member)
         status = erased_find(node, ERASED_ID, slice_of(review->member, ID_SIZE), &erased);
-    for (size_t i = 0; i < COUNT_OF(traits); i++) {
+    for (size_t i = 0; i < ERASED_TRAIT_COUNT; i++) {
         struct slice text;
 
         if (status != OK || erased != ERASED_NOT ||
-            (traits[i].kind == ERASED_NAME && told_apart) ||
-            !mp_map_get_text(review->fields, traits[i].field, &text) || text.size == 0)
+            (erased_traits[i].kind == ERASED_NAME && told_apart) ||
+            !mp_map_get_text(review->fields, erased_traits[i].field, &text) || text.size == 0)
             continue;
         told_apart = true;
-        status = erased_find(node, traits[i].kind, text, &erased);
+        status = erased_find(node, erased_traits[i].kind, text, &erased);
     }
     *out_tells = erased != ERASED_NOT;
     return status;

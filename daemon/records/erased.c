@@ -360,15 +360,9 @@ enum status erased_note_id(struct node *node, const uint8_t id[ID_SIZE], const c
     return put_note(node, ERASED_ID, &note);
 }
 
-/* The fields that identify an erased person who is added again. */
-static const struct trait {
-    const char *field;
-    enum erased_kind kind;
-} traits[] = { { "email", ERASED_EMAIL },
-               { "external_id", ERASED_EXTERNAL_ID },
-               { "name", ERASED_NAME } };
-
-#define TRAITS COUNT_OF(traits)
+const struct erased_trait erased_traits[ERASED_TRAIT_COUNT] = {
+    { "email", ERASED_EMAIL }, { "external_id", ERASED_EXTERNAL_ID }, { "name", ERASED_NAME }
+};
 
 /* erased_find_respelled() cannot guess letters such as "ø" and "ß", so also hash the name
  * without them. */
@@ -388,20 +382,20 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
                                const struct slice values[TIERS_ALL], const char *who)
 {
     uint8_t normal[PERSON_HASH_SIZE];
-    struct note notes[TRAITS * TIERS_ALL];
-    enum erased_kind kind[TRAITS * TIERS_ALL];
+    struct note notes[ERASED_TRAIT_COUNT * TIERS_ALL];
+    enum erased_kind kind[ERASED_TRAIT_COUNT * TIERS_ALL];
     char names[2][NAME_KEY_SIZE] = { "", "" };
     size_t count = 0;
     enum status status = OK;
 
-    for (size_t i = 0; i < TRAITS; i++)
+    for (size_t i = 0; i < ERASED_TRAIT_COUNT; i++)
         for (int tier = 0; tier < TIERS_ALL; tier++) {
             struct slice text;
 
             if (values[tier].size == 0 ||
-                !mp_map_get_text(values[tier], traits[i].field, &text) || text.size == 0)
+                !mp_map_get_text(values[tier], erased_traits[i].field, &text) || text.size == 0)
                 continue;
-            kind[count] = traits[i].kind;
+            kind[count] = erased_traits[i].kind;
             notes[count] = (struct note){ .time_s = clock_wall_s(), .who = slice_of_text(who) };
             hash_of(node, kind[count], normal_of(kind[count], text, normal), notes[count].hash);
             if (kind[count++] == ERASED_NAME && (status = name_keys(node, text, names)) != OK)

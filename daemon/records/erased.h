@@ -57,6 +57,14 @@ enum status erased_store_key(struct node *node) MUST_CHECK;
 /* Record an erased id. seq is that of its tombstone, which this node's horizon must pass. */
 enum status erased_note_id(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                            uint64_t seq) MUST_CHECK;
+
+/* The fields that identify an erased person who is added again. */
+#define ERASED_TRAIT_COUNT 3
+extern const struct erased_trait {
+    const char *field;
+    enum erased_kind kind;
+} erased_traits[ERASED_TRAIT_COUNT];
+
 /* Record the e-mail address, external id and name found in a member's values. A value of size 0
  * is absent. The values may point into the store, because all are read before anything is
  * written. `who` is "" or ERASED_BY_RECOVERY. */

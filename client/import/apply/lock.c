@@ -13,17 +13,12 @@
 
 enum exit_code lock_take(struct lock *lock, const struct options *options)
 {
-    static const uint8_t no_arguments[] = { 0x80 };
-
     if (lock->session == NULL && session_open(options, &lock->session) != OK)
         return EXIT_FAILED;
     for (unsigned tries = 0; !interrupted(); tries++) {
         struct slice reply = SLICE_NONE;
-        enum exit_code exit_code = session_send_raw(
-            lock->session, "import.lock", slice_of(no_arguments, sizeof no_arguments));
+        enum exit_code exit_code = session_ask_if_known(lock->session, "import.lock", &reply);
 
-        if (exit_code == EXIT_OK)
-            exit_code = session_receive_if_known(lock->session, &reply);
         if (exit_code != EXIT_OK || mp_map_get_uint(reply, "plan", &lock->plan))
             return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;
         if (tries == SILENT_TRIES)

@@ -73,17 +73,13 @@ static void read_limits(struct import *import, struct slice reply)
 
 enum exit_code precheck_ask(struct import *import)
 {
-    static const uint8_t no_arguments[] = { 0x80 };
     struct slice reply = SLICE_NONE;
     enum exit_code exit_code;
 
     import->requests.precheck.all = !import->apply && import->read_only;
     if (import->apply || import->read_only)
         return EXIT_OK;
-    exit_code = session_send_raw(import->session, "import.limits",
-                                 slice_of(no_arguments, sizeof no_arguments));
-    if (exit_code == EXIT_OK)
-        exit_code = session_receive_if_known(import->session, &reply);
+    exit_code = session_ask_if_known(import->session, "import.limits", &reply);
     if (exit_code == EXIT_OK)
         read_limits(import, reply);
     import->requests.precheck.all = exit_code == EXIT_USAGE;

@@ -45,10 +45,8 @@ static enum exit_code load_reserved_names(struct import *import)
     struct slice field = SLICE_NONE;
     struct mp_reader reader;
     enum exit_code exit_code =
-        session_send_raw(import->session, "members.status_rule", slice_of_text("\x80"));
+        session_ask_if_known(import->session, "members.status_rule", &reply);
 
-    if (exit_code == EXIT_OK)
-        exit_code = session_receive_if_known(import->session, &reply);
     (void)mp_map_get_text(reply, "mirror_field", &field);
     import->members.has_old_marks = !slice_is_text(field, MIRRORED_FIELD);
     (void)mp_map_get_uint(reply, "year_ends", &import->year_ends);

@@ -85,15 +85,11 @@ enum exit_code own_chapter(struct session *session, const char *code,
 
 enum exit_code own_classes(struct session *session, struct classes *out_classes)
 {
-    static const uint8_t no_arguments[] = { 0x80 };
     struct classes classes = { 0 };
     struct slice reply = SLICE_NONE;
     struct mp_reader reader;
-    enum exit_code exit_code =
-        session_send_raw(session, "classes", slice_of(no_arguments, sizeof no_arguments));
+    enum exit_code exit_code = session_ask_if_known(session, "classes", &reply);
 
-    if (exit_code == EXIT_OK)
-        exit_code = session_receive_if_known(session, &reply);
     if (exit_code != EXIT_OK && exit_code != EXIT_USAGE)
         return exit_code;
     mp_reader_init(&reader, mp_map_get(reply, "rows"));

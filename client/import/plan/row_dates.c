@@ -32,17 +32,13 @@ bool row_dates_is_warning(const char *code)
 
 enum exit_code row_dates_ask(struct import *import)
 {
-    static const uint8_t no_arguments[] = { 0x80 };
     struct slice reply = SLICE_NONE;
     enum exit_code exit_code;
 
     if (import->columns.expires == COLUMN_NONE && import->columns.joined == COLUMN_NONE &&
         import->columns.status == COLUMN_NONE && !import->lapse)
         return EXIT_OK;
-    exit_code = session_send_raw(import->session, "members.status_rule",
-                                 slice_of(no_arguments, sizeof no_arguments));
-    if (exit_code == EXIT_OK)
-        exit_code = session_receive_if_known(import->session, &reply);
+    exit_code = session_ask_if_known(import->session, "members.status_rule", &reply);
     if (exit_code == EXIT_OK)
         return statuses_read(reply, &import->plan.statuses) ? EXIT_OK
                                                             : own_malformed(import->session);

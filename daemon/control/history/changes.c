@@ -320,23 +320,17 @@ static void page_done(struct page *page)
 enum status control_members_changes(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(page_done)
-    struct page page = { .request = request,
-                         .node = request->node,
-                         .limit = CONTROL_PAGE_ROWS_MAX };
-    const struct argument *limit = ARGUMENT(request, limit);
+    struct page page = { .request = request, .node = request->node };
     uint32_t order[ORIGINS_MAX];
     size_t count;
     enum status status;
 
     if (!request_is_parked(request))
         return AGAIN;
-    if (limit->given && limit->number == 0)
-        return request_error(request, USAGE, "omit the limit", "\"limit\" must be at least 1");
-    if (limit->given && limit->number < page.limit)
-        page.limit = limit->number;
     listing_init(&page.changes);
     name_scope(&page);
-    if ((status = request_feed(request, ARGUMENT(request, chapter), &page.only)) != OK ||
+    if ((status = request_limit(request, &page.limit)) != OK ||
+        (status = request_feed(request, ARGUMENT(request, chapter), &page.only)) != OK ||
         (status = read_after(&page)) != OK || (status = request_read(request, &page.txn)) != OK)
         return status;
     count = feeds_order(page.node, order);

@@ -351,19 +351,13 @@ static void log_done(struct log *log)
 enum status control_log(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(log_done)
-    struct log log = { .request = request,
-                       .node = request->node,
-                       .limit = CONTROL_PAGE_ROWS_MAX };
-    const struct argument *limit = ARGUMENT(request, limit);
+    struct log log = { .request = request, .node = request->node };
     enum status status;
 
     if ((status = read_after(&log)) != OK ||
-        (status = request_feed(request, ARGUMENT(request, chapter), &log.only)) != OK)
+        (status = request_feed(request, ARGUMENT(request, chapter), &log.only)) != OK ||
+        (status = request_limit(request, &log.limit)) != OK)
         return status;
-    if (limit->given && limit->number == 0)
-        return request_error(request, USAGE, "omit the limit", "\"limit\" must be at least 1");
-    if (limit->given && limit->number < log.limit)
-        log.limit = limit->number;
     log.newest = ARGUMENT(request, newest)->flag;
     if (!has_news(&log) && request_keeps_waiting(request))
         return AGAIN;

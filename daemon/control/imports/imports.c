@@ -8,7 +8,6 @@
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/gate/import_lock.h"
-#include "daemon/gate/returns.h"
 #include "daemon/members/undo.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
@@ -55,10 +54,8 @@ static void write_limits(struct node *node, const struct write_usage *usage,
     const struct write_usage room = write_room(node, usage);
     const bool transfers = transfers_ever(node);
     const bool any_gone = node->erased->any || transfers || gone_any(node);
-    size_t watched = 0;
+    const size_t watched = any_gone ? ERASED_TRAIT_COUNT : 0;
 
-    while (any_gone && returns_field(watched) != NULL)
-        watched++;
     mp_write_key_uint(writer, "additions", room.records);
     mp_write_key_uint(writer, "bytes",
                       room.bytes[TIER_FEDERATION] < room.bytes[TIER_HQ]
@@ -73,7 +70,7 @@ static void write_limits(struct node *node, const struct write_usage *usage,
     mp_write_text(writer, "watched");
     mp_write_array(writer, watched);
     for (size_t i = 0; i < watched; i++)
-        mp_write_text(writer, returns_field(i));
+        mp_write_text(writer, erased_traits[i].field);
 }
 
 enum status control_import_limits(struct request *request, struct mp_writer *writer)

@@ -462,9 +462,8 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
 {
     CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
     CLEANUP(import_candidates_free) struct import_candidates *like = NULL;
-    const struct argument *limit = ARGUMENT(request, limit);
     const struct argument *cursor = ARGUMENT(request, cursor);
-    struct page page = { .request = request, .rows = &rows, .limit = CONTROL_PAGE_ROWS_MAX };
+    struct page page = { .request = request, .rows = &rows };
     char from[CODE_SIZE] = "";
     char next[CURSOR_SIZE];
     uint32_t only;
@@ -473,13 +472,9 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
     if ((status = read_filter(request, &page.filter)) != OK ||
         (status = read_like(request, &like)) != OK ||
         (status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK ||
-        (status = class_filter_read(request, &page.filter.classes, &only)) != OK)
+        (status = class_filter_read(request, &page.filter.classes, &only)) != OK ||
+        (status = request_limit(request, &page.limit)) != OK)
         return status;
-    if (limit->given && limit->number == 0)
-        return request_error(request, USAGE, "omit the limit to list all members",
-                             "\"limit\" must be at least 1");
-    if (limit->given && limit->number < page.limit)
-        page.limit = limit->number;
     page.by_id = ARGUMENT(request, by)->given;
     if (page.by_id && !slice_is_text(ARGUMENT(request, by)->text, "id"))
         return request_error(request, USAGE, "omit it to list in the order of changes",
