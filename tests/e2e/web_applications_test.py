@@ -63,6 +63,7 @@ def answer_applicants(browser, fr):
 
     browser.open("member/" + own(fr)["Cyril Known"]["id"])
     browser.sees(".review", "applies to your chapter")
+    browser.sees(".review .differs", "Student")
     shows_no_internals(browser)
     browser.press("Same person")
     browser.sees(".member-summary", "Active")
@@ -85,6 +86,8 @@ def choose_who_charges(browser, hq, fr):
     browser.open("members?status=active")
     browser.sees(".count", "2 members")
     browser.press("", "#pick-all")
+    check(not {"Merge", "Set country"} & {x.text for x in browser.all(".selection button")},
+          "headquarters decides about both members")
     browser.press("Renew", ".selection button")
     browser.sees("dialog", "Members who joined at headquarters renew there.")
     finish_dialog(browser, "Renew")
@@ -99,6 +102,18 @@ def choose_who_charges(browser, hq, fr):
     year = fr.ask("members.year")
     equal((year["fee"], year["ends_from"], year["grace_from"]), ("chapter", "hq", "hq"))
     until(lambda: "link_note" not in fr.ask("members.get", id=ann), "the chapter charges")
+
+
+def set_countries(browser, fr):
+    other = fr.add(name="Di Local")
+    browser.open("members")
+    for member in own(fr)["Ann Lee"], other:
+        select(browser, member)
+    browser.press("Set country")
+    browser.choose("#field-choice", "FR")
+    finish_dialog(browser, "Save")
+    browser.sees("#message", "The record at headquarters decides")
+    fr.ctl("members", "remove", other["id"])
 
 
 def see_answers(browser, hq):
@@ -121,6 +136,8 @@ def see_answers(browser, hq):
     browser.fits("choose-chapters")
     finish_dialog(browser, "Save")
     equal(own(hq)["Ann Lee"]["applies_to"], "fr")
+    browser.press("Who sees these details")
+    browser.sees(".personal-data dt", "Answers of the chapters")
     browser.open("add")
     browser.sees("#field-name")
     browser.type("#field-name", "Di Form")
@@ -162,7 +179,9 @@ def test_apply_and_approve():
         f.bin = former_programs() or BIN
         lu = f.join("lu", listen=False, start=False)
         f.bin = BIN
-        fr.add(name="Cy Known", email="cy@example.org")
+        hq.ctl("classes", "set", "Student=vote")
+        until(lambda: fr.ask("classes")["rows"], "the class")
+        fr.add(name="Cy Known", email="cy@example.org", member_class="student")
         with browser_of(hq) as browser:
             browser.open("lists")
             browser.drop("signups.csv", LIST.encode())
@@ -172,6 +191,7 @@ def test_apply_and_approve():
         with browser_of(fr) as browser:
             answer_applicants(browser, fr)
             choose_who_charges(browser, hq, fr)
+            set_countries(browser, fr)
         with browser_of(hq) as browser:
             see_answers(browser, hq)
         hold_endings(hq, fr)

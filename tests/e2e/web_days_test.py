@@ -398,6 +398,13 @@ def test_contacts():
             browser.sees(".terms", "cy@example.org")
             browser.sees(".alarms" + link, "Write to Sue")
             browser.fits("contacts")
+        f.hq.ctl("days", "close", VOTE, "--without", "fr")
+        fr.start()
+        f.agree()
+        with browser_of(fr) as browser:
+            browser.open("day/" + VOTE)
+            browser.sees(".roll", "Headquarters lists this chapter's voters")
+            check(not browser.all(".election fieldset"), "a choice among individuals only")
 
 
 def test_election():

@@ -25,7 +25,7 @@ async function set(selection, name, attributes, choices) {
         }),
     });
     const count = results.filter(({ ok }) => ok).length;
-    const isCovered = results.some((result) => result.warnings?.some(({ code }) => code === "hq-decides"));
+    const isCovered = selection.hasLinked || results.some((result) => result.warnings?.some(({ code }) => code === "hq-decides"));
 
     return outcome !== null && report(selection, outcome.result, {
         text: counted(n_("{count} member was saved.", "{count} members were saved.", count), count), undoable: count > 0,

@@ -92,7 +92,7 @@ const reminders = {
     "backup-due": _("A backup is due. Some of your data exists only on this computer."),
     "backup-failed": _("The last automatic backup failed. Ask your administrator to check the backup disk."),
     "backup-not-away": _("No current backup is known to be outside this computer. Download a backup, unless your administrator copies the backups elsewhere."),
-    "roll-unsaved": _("The voter roll of {date} exists only on this computer. Make a backup."),
+    "roll-unsaved": _("The voter roll of {date} exists only on this computer."),
     "approval-waiting": (count) => n_("{count} chapter is waiting for your approval to join.",
                                       "{count} chapters are waiting for your approval to join.", count),
     "applicants-in-review": (count) => n_("{count} applicant may already be your member. Check whether this is the same person.",

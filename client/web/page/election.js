@@ -193,7 +193,9 @@ function explainRoll(day, page) {
         return _("An interest group has no voter roll. Its members vote through their chapters.");
     }
     if (!hasRoll(day, page) && !page.isHq) {
-        return _("This chapter has no signed voter roll for this date.");
+        return day.chapters.some((row) => row.chapter === page.chapter && row.counted_by === "hq")
+            ? _("Headquarters lists this chapter's voters from its own copy. They cannot get proofs.")
+            : _("This chapter has no signed voter roll for this date.");
     }
     return page.isHq ? _("The voters of all chapters, with each person once.")
         : [_("The members who had a vote when the count date began, with their current names and addresses."),
@@ -216,7 +218,7 @@ export async function drawElection(day, page, nameOf) {
 
     await refresh();
     return el("section", { class: "election" },
-        el("fieldset", { onchange }, el("legend", {}, _("Who votes")),
+        day.organizations + day.affiliates > 0 && el("fieldset", { onchange }, el("legend", {}, _("Who votes")),
            boxes.map((box, at) => el("label", { class: "choice" }, box, types[at].title))),
         el("div", { class: "cards" },
            quorum && el("section", { class: "card quorum" }, el("h2", {}, _("Quorum")), quorum.drawn),

@@ -27,8 +27,10 @@ const names = {
 
 export const standardFields = Object.keys(names);
 
-/* The fields of a person who joined at headquarters (proto/members/application.h). */
-const linkNames = new Map([
+/* The fields of a person who joined at headquarters (proto/members/application.h), and the import's own
+ * names for a list's columns "Chapter" and "ID". */
+const otherNames = new Map([
+    ["local_group", _("Local group")], ["list_id", _("ID in the list")],
     ["applies_to", _("Chapters applied to")], ["hq_number", _("Member number at headquarters")],
     ["hq_link", _("Link to headquarters")], ["hq_id", _("Record at headquarters")],
     ["hq_version", _("Version at headquarters")], ["hq_erased", _("Erased at headquarters")],
@@ -77,7 +79,7 @@ export function fieldName(field) {
     if (field === "chapter") {
         return _("Chapter");
     }
-    return Object.hasOwn(names, field) ? names[field] : linkNames.get(field) ?? field;
+    return Object.hasOwn(names, field) ? names[field] : otherNames.get(field) ?? field;
 }
 
 export function fieldValue(field, value) {

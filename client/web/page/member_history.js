@@ -36,12 +36,15 @@ function authorOf({ who, automatic }) {
     return who.startsWith("uid ") ? _("by an administrator") : fill(_("by {name}"), { name: who });
 }
 
-function drawDifferences({ op, fields: all }) {
+/* Elsewhere, "answers" and "home" may be custom fields. */
+const answerTitles = { answers: _("Answers of the chapters"), home: _("Home chapter") };
+
+function drawDifferences({ op, who, fields: all }) {
     const shown = withoutLinkFields(all.map(({ field }) => field));
     const fields = all.filter(({ field }) => shown.includes(field) || field === "hq_link");
     const order = groupsOf(fields.map(({ field }) => field)).flatMap((group) => group.fields);
     const drawDifference = ({ field, before, after }) => el("div", {},
-        el("dt", {}, el("bdi", {}, fieldName(field))),
+        el("dt", {}, el("bdi", {}, (who === "chapters" && answerTitles[field]) || fieldName(field))),
         el("dd", {}, op === "edit" ? [drawValue(field, before), " → ", drawValue(field, after)]
                                    : drawValue(field, after ?? before)));
 

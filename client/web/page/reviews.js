@@ -11,7 +11,9 @@ const isApplicant = (review) => review.fields.hq_link !== undefined;
 
 function drawPair({ fields: row, member }) {
     const sides = [[row.hq_link ? _("Applicant") : _("In the file"), row], member && [_("Existing member"), member]].filter(Boolean);
-    const differs = (field) => new Set(sides.map(([, who]) => textOf(who, field)).filter(Boolean)).size > 1;
+    /* An applicant's class replaces the member's, even if the applicant has none. */
+    const differs = (field) => new Set(sides.map(([, who]) => textOf(who, field))
+        .filter((text) => text || (row.hq_link && field === "member_class"))).size > 1;
     const drawRow = (field) => el("tr", { class: differs(field) ? "differs" : null },
         el("th", { scope: "row" }, el("bdi", {}, fieldName(field))),
         sides.map(([, who]) => el("td", {}, el("bdi", {}, fieldValue(field, textOf(who, field))))));

@@ -149,8 +149,9 @@ export class Selection {
         }
         const ids = [...this.#members.keys()];
         const only = ids.length === 1 ? this.#members.get(ids[0]).name : undefined;
+        const hasLinked = !this.#page.isHq && [...this.#members.values()].some(isLinked);
 
-        if (await this.#source.run(name, { ids, name: only }) && changes) {
+        if (await this.#source.run(name, { ids, name: only, hasLinked }) && changes) {
             this.clear();
         }
     }
@@ -178,10 +179,10 @@ export class Selection {
         const isPending = ({ status }) => status === "pending";
         const pending = listed.some(isPending) ? 0 : [...this.#members.values()].filter(isPending).length;
         const actions = pending === count ? [...ANSWERS, ...ACTIONS] : [...ACTIONS, ...pending > 0 ? ANSWERS : []];
+        const hqDecides = !this.#page.isHq && [...this.#members.values()].every(isLinked);
         const useless = { transferMembers: [...this.#members.values()].every(isLinked), removeMembers: listed.length > 0,
-                          setCountry: listed[0]?.[LISTED].has("country"),
-                          setClass: !hasClasses() || listed[0]?.[LISTED].has("member_class") ||
-                              (!this.#page.isHq && [...this.#members.values()].every(isLinked)),
+                          setCountry: hqDecides || listed[0]?.[LISTED].has("country"), mergeMembers: hqDecides,
+                          setClass: hqDecides || !hasClasses() || listed[0]?.[LISTED].has("member_class"),
                           tagMembers: [...listed[0]?.[LISTED].keys() ?? []].some(isTagsField),
                           renewMembers: listed.some(listRenews) || [...this.#members.values()].every((member) => member[LINK_NOTE]) };
         const offered = actions.filter(([, name, changes, needed = count]) => !useless[name] &&
