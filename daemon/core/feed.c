@@ -163,6 +163,14 @@ static bool crosses(const struct feed *feed, const struct feed_mark *mine,
     return head->epoch == term->epoch && feed_on_line(feed, mine, term);
 }
 
+bool feed_is_superseded(const struct feed *feed, const struct feed_term *term)
+{
+    const struct feed_mark *mine = &feed->tier[TIER_FEDERATION];
+
+    return feed->asking && mine->seq != 0 && term->epoch > mine->epoch &&
+           mine->seq >= term->closed_seq;
+}
+
 /* The letters refer to the rows of the table in R13.4. The first row that matches decides. */
 enum feed_verdict feed_judge(const struct feed *feed, enum tier tier,
                              const struct feed_term *term, const struct head *head,
@@ -172,7 +180,8 @@ enum feed_verdict feed_judge(const struct feed *feed, enum tier tier,
     const struct feed_mark *other;
 
     if (head->epoch > term->epoch ||
-        (head->epoch == term->epoch && head->instance != term->instance))
+        (head->epoch == term->epoch &&
+         (head->instance != term->instance || feed_is_superseded(feed, term))))
         return FEED_LATER_EPOCH; /* a */
     if (feed_is_closed_off(term, head->epoch, head->seq, head->hash) &&
         !is_taken_back(feed, tier, term, head))

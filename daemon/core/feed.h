@@ -37,6 +37,7 @@ struct feed {
     /* the local state is ahead of the closed state or conflicts with it, and is being
      * replaced */
     bool replacing;
+    bool asking; /* this chapter waits for HQ to open an epoch for it */
 };
 
 /* What the roster says about an origin: its current epoch, the instance that may sign in that
@@ -72,6 +73,9 @@ void feed_mark_of(const struct head *head, struct feed_mark *out_mark);
 /* Compare two positions by (epoch, seq). Return -1, 0 or 1. */
 int feed_compare(uint64_t epoch_a, uint64_t seq_a, uint64_t epoch_b, uint64_t seq_b);
 
+/* R21.6: Check whether a copy has taken over while this chapter asks for an epoch. The copy's
+ * changes must not overwrite values of tier hq that only this directory has. */
+bool feed_is_superseded(const struct feed *feed, const struct feed_term *term);
 /* Classify a head by R13.4. The head must be well formed and its signature verified. Its list
  * of changes starts at `since`, where 0 means a snapshot. On FEED_FORK, *out_other is the
  * accepted head that it conflicts with. */

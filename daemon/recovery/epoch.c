@@ -248,16 +248,16 @@ static void set_fetching(struct node *node)
     const bool was = own->feed.recovering;
     const struct feed_mark *mine = feeds_own_mark(node);
     const struct feed_term term = signing_term(node);
-    /* A copy has taken over.  Its changes must not overwrite values of tier hq that only this
-     * directory has, so the state is offered or retained. */
-    const bool superseded = !node->self->is_hq && mine->seq != 0 &&
-                            (asking ? term.epoch > mine->epoch && mine->seq >= term.closed_seq
-                                    : node->signing->proven_epoch > mine->epoch);
+    /* After a copy has taken over, this directory's state is offered or retained. */
+    const bool superseded =
+        !node->self->is_hq && mine->seq != 0 && node->signing->proven_epoch > mine->epoch;
 
+    own->feed.asking = asking && !node->self->is_hq;
     node->signing->recovering = node->signing->phase != EPOCH_SIGNING;
     own->feed.recovering =
-        node->signing->recovering && !(asking && (own->feed.freeze != FREEZE_NONE ||
-                                                  node->signing->locked_out || superseded));
+        node->signing->recovering &&
+        !(asking && (own->feed.freeze != FREEZE_NONE || node->signing->locked_out ||
+                     feed_is_superseded(&own->feed, &term)));
     own->feed.replacing =
         node->signing->phase == EPOCH_REPLACING ||
         (node->signing->phase == EPOCH_FETCHING &&

@@ -249,6 +249,27 @@ static void test_fetched_back(void **state)
     assert_false(feed.replacing);
 }
 
+/* The answer to a request can arrive together with the roster that makes it unwanted. */
+static void test_a_superseded_origin_keeps_its_state(void **state)
+{
+    const struct feed_term second = {
+        .epoch = 2, .instance = 1, .closed_seq = 4, .closed_hash = { 4 }
+    };
+    const struct head copys = head_of(2, 4, 5, 0, 0);
+    const struct feed_mark *other = NULL;
+    struct feed behind = feed_at(3);
+    struct feed feed = feed_at(4);
+
+    (void)state;
+    assert_int_equal(feed_judge(&feed, TIER_HQ, &second, &copys, 4, &other), FEED_EXTENDS);
+    feed.asking = behind.asking = true;
+    assert_false(feed_is_superseded(&feed, &first_term));
+    assert_false(feed_is_superseded(&behind, &second));
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        assert_int_equal(feed_judge(&feed, (enum tier)tier, &second, &copys, 4, &other),
+                         FEED_LATER_EPOCH);
+}
+
 /* HQ closed epoch 2 at a head of epoch 1: what was signed in 2 looks newer, and leads away. */
 static void test_the_closed_head_is_left_for_the_epoch_in_force_alone(void **state)
 {
@@ -524,6 +545,7 @@ int main(void)
         cmocka_unit_test(test_heads_beside_the_line),
         cmocka_unit_test(test_closed_heads),
         cmocka_unit_test(test_the_closed_head_is_left_for_the_epoch_in_force_alone),
+        cmocka_unit_test(test_a_superseded_origin_keeps_its_state),
         cmocka_unit_test(test_tier_hq_beyond_the_closed_head),
         cmocka_unit_test(test_a_long_way_back),
         cmocka_unit_test(test_replacing_is_of_one_tier),
