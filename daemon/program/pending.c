@@ -20,9 +20,7 @@ enum status pending_load(const char *dir, char out_text[TOKEN_SIZE_MAX])
     if (status != OK)
         return status;
     fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-    if (fd < 0)
-        return status_of_errno(errno);
-    if ((size = read(fd, out_text, TOKEN_SIZE_MAX - 1)) < 0)
+    if (fd < 0 || (size = read(fd, out_text, TOKEN_SIZE_MAX - 1)) < 0)
         return status_of_errno(errno);
     out_text[size] = '\0';
     return OK;

@@ -56,7 +56,7 @@ const char *broadcast_tree_note_event(struct node *node, uint32_t peer, uint32_t
     return failed && !by_hq ? "" : origin;
 }
 
-static bool reaches_hq(const struct node *node)
+bool broadcast_tree_reaches_hq(const struct node *node)
 {
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].up && links_is_to_hq(node, &node->links->list[i]))
@@ -70,7 +70,7 @@ static bool choose(struct node *node)
     struct broadcast_tree *broadcast_tree = node->broadcast_tree;
     const int64_t now = turn_now(node);
     const int64_t soonest = broadcast_tree->hello_sent_ms + HELLO_RETRY_MS;
-    const bool hq = reaches_hq(node);
+    const bool hq = broadcast_tree_reaches_hq(node);
     /* After a start, do not subscribe to every origin only to cancel it a moment later. */
     const bool starting = !node->quiet->decided;
     bool changed = broadcast_tree->feed_count != node->feeds->replica.feed_count;

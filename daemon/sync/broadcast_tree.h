@@ -36,6 +36,7 @@ void broadcast_tree_graft(struct node *node, uint32_t index);
 /* Note that the feed's changes from that peer were applied. Return the topic to forward them
  * under. */
 const char *broadcast_tree_note_event(struct node *node, uint32_t peer, uint32_t index);
+bool broadcast_tree_reaches_hq(const struct node *node); /* some link to HQ is up */
 void broadcast_tree_turn(struct node *node);
 int64_t broadcast_tree_next_ms(const struct node *node);
 

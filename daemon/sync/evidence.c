@@ -191,23 +191,21 @@ void evidence_on_message(struct node *node, struct link *link, struct slice mess
     struct wire_evidence evidence;
     struct head heads[2];
     uint32_t index;
-    uint32_t other;
+    uint32_t other = NO_PEER;
     struct feed_term term;
 
     if (wire_read_evidence(message, &evidence) != OK) {
         node->turn->counters.messages_malformed++;
         return;
     }
-    if (!roster_read_head(node, evidence.head[0], &heads[0], &index)) {
+    if (!roster_read_head(node, evidence.head[0], &heads[0], &index) ||
+        (evidence.head[1].size != 0 &&
+         !roster_read_head(node, evidence.head[1], &heads[1], &other))) {
         on_unproven(node, link->peer, &evidence, message);
         return;
     }
     if (evidence.head[1].size == 0) {
         on_single_head(node, link->peer, message, evidence.head[0], &heads[0], index);
-        return;
-    }
-    if (!roster_read_head(node, evidence.head[1], &heads[1], &other)) {
-        on_unproven(node, link->peer, &evidence, message);
         return;
     }
     if (other != index || !(heads_conflict(&heads[0], &heads[1]) || BUG(EVIDENCE_NOT_CHECKED)))

@@ -5,6 +5,7 @@
  * relays the feed. */
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/values.h"
+#include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/ports.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -79,12 +80,8 @@ static bool is_expected(const struct node *node, const struct link *link)
     if (link->up)
         return ports_trouble_is_expected(link, PORT_XPUB, false) &&
                (!link->greeted || node->links->contacts[link->peer].tries);
-    if (link->probe || !ports_trouble_is_expected(link, PORT_ROUTER, false))
-        return false;
-    for (size_t i = 0; i < node->links->count; i++)
-        if (node->links->list[i].up && links_is_to_hq(node, &node->links->list[i]))
-            return true;
-    return false;
+    return !link->probe && ports_trouble_is_expected(link, PORT_ROUTER, false) &&
+           broadcast_tree_reaches_hq(node);
 }
 
 struct path_trouble path_trouble_of(const struct node *node, const struct link *link)
