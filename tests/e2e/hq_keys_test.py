@@ -190,7 +190,8 @@ def test_a_deceived_chapter_drops_forged_chapters():
         lu.stop()
         f.hq.stop()
         thief.start()
-        for code, token in (("lu", ("chapters", "rekey", "lu")), ("ev", ("invite", "ev"))):
+        # New keys come last, because HQ then closes its ports for a moment.
+        for code, token in (("ev", ("invite", "ev")), ("lu", ("chapters", "rekey", "lu"))):
             rogue = f.join("rogue-" + code, listen=False, token=thief.json(*token)["token"])
             del f.nodes[rogue.code]
             wait_until(lambda r=rogue: r.ctl("members", "add", "name=Forged", check=False)[0] == 0,
