@@ -72,7 +72,7 @@ int sodium_init(void)
 
 /* --- the database ------------------------------------------------------------------------- */
 
-static bool is_database(int fd)
+static bool is_file(int fd, const char *name)
 {
     char link[64];
     char path[4096];
@@ -81,7 +81,21 @@ static bool is_database(int fd)
     (void)snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
     size = readlink(link, path, sizeof path - 1);
     path[size > 0 ? size : 0] = '\0';
-    return strstr(path, "/db/data.mdb") != NULL || strstr(path, "/db/redo.log") != NULL;
+    return strstr(path, name) != NULL;
+}
+
+static bool is_database(int fd)
+{
+    return is_file(fd, "/db/data.mdb") || is_file(fd, "/db/redo.log");
+}
+
+/* A commit ends with a short write to a meta page.  If that fails, LMDB refuses all further
+ * work, so a fault that begins during a commit must wait for the next one. */
+static bool ends_commit(int fd, size_t size, off_t offset)
+{
+    const long page = sysconf(_SC_PAGESIZE);
+
+    return size < (size_t)page && offset < 2 * page && is_file(fd, "/db/data.mdb");
 }
 
 /* How much of size may be written; -1 with errno. */
@@ -109,7 +123,7 @@ static ssize_t allowed(int fd, size_t size)
 
 ssize_t pwrite(int fd, const void *bytes, size_t size, off_t offset)
 {
-    const ssize_t use = allowed(fd, size);
+    const ssize_t use = ends_commit(fd, size, offset) ? (ssize_t)size : allowed(fd, size);
 
     return use < 0 ? -1 : syscall(SYS_pwrite64, fd, bytes, use, (off64_t)offset);
 }
