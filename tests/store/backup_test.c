@@ -105,6 +105,44 @@ static void comes_back(void **state)
     assert_int_equal(number, 2);
 }
 
+/* A list of counted members is one value.  This one is larger than all buffers. */
+static void a_large_value_comes_back(void **state)
+{
+    static uint8_t list[5 * 1024 * 1024 + 1];
+    const struct backup_header header = { .code = "fr", .created = 1 };
+    CLEANUP(store_close) struct store *store = NULL;
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    struct place *place = *state;
+    struct identity identity;
+    struct slice value;
+    char keys[300];
+    char other[300];
+    uint64_t size = 0;
+
+    (void)snprintf(keys, sizeof keys, "%s/keys/sign", restored);
+    (void)snprintf(other, sizeof other, "%s/other", place->dir);
+    assert_int_equal(remove(path), 0);
+    assert_ok(identity_load(place->dir, &identity));
+    randombytes_buf(list, sizeof list);
+    for (int version = 0; version < 2; version++) {
+        list[sizeof list - 1]++;
+        assert_ok(store_begin_write(place->store, &place->txn));
+        assert_ok(store_put_meta(&place->txn, "a list", slice_of(list, sizeof list)));
+        assert_ok(store_commit_turn(&place->txn));
+        assert_ok(
+            backup_write(place->store, &identity, &header, version ? path : other, &size));
+    }
+    assert_ok(restore_file(path, restored));
+    /* An interrupted restore is continued only with the same value, up to its last byte. */
+    assert_int_equal(remove(keys), 0);
+    assert_int_equal(restore_file(other, restored), EXISTS);
+    assert_ok(restore_file(path, restored));
+    assert_ok(store_open(restored, MAP_SIZE_TEST, &store));
+    assert_ok(store_begin_read(store, &txn));
+    assert_ok(store_get_meta(&txn, "a list", &value));
+    assert_true(slice_equal(value, slice_of(list, sizeof list)));
+}
+
 static void another_store_is_not_replaced(void **state)
 {
     char keys[300];
@@ -334,6 +372,7 @@ int main(void)
 #define BACKUP(test) cmocka_unit_test_setup_teardown(test, make_backup, place_free)
     const struct CMUnitTest tests[] = {
         BACKUP(comes_back),
+        BACKUP(a_large_value_comes_back),
         BACKUP(another_store_is_not_replaced),
         BACKUP(cut_short_anywhere),
         BACKUP(lengthened),

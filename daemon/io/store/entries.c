@@ -4,7 +4,10 @@
  * A backup holds entries instead of LMDB's pages, because LMDB trusts its pages without
  * checking them. The format starts with the number of tables (1 byte). The tables follow in the
  * order of STORE_TABLES, each with its entries in ascending key order. An entry is the key's
- * size (2), the value's size (4), the key and the value. A key size of 0 (2) ends a table. */
+ * size (2), the value's size (4), the key and the value. A key size of 0 (2) ends a table.
+ *
+ * These sizes hold any entry that LMDB accepts. The reader takes a value in parts, so its
+ * memory does not depend on a size in the file. */
 #include "daemon/io/store/entries.h"
 
 #include "daemon/io/notify.h"
@@ -13,11 +16,11 @@
 #include "daemon/io/store/table.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #define KEY_SIZE_MAX 511 /* LMDB's limit */
-#define VALUE_SIZE_MAX ((size_t)1024 * 1024)
 #define SIZES_SIZE 6
-#define BUFFER_SIZE (SIZES_SIZE + KEY_SIZE_MAX + VALUE_SIZE_MAX)
+#define BUFFER_SIZE ((size_t)256 * 1024)
 
 /* --- writing ------------------------------------------------------------------------------ */
 
@@ -28,8 +31,8 @@ static enum status write_entry(entries_put *put, void *context, struct slice key
     struct packer packer = { sizes };
     enum status status;
 
-    if (key.size == 0 || key.size > KEY_SIZE_MAX || value.size > VALUE_SIZE_MAX)
-        return TOO_LARGE;
+    if (key.size == 0 || key.size > KEY_SIZE_MAX || (uint32_t)value.size != value.size)
+        return STORE_DAMAGED;
     notify_alive(); /* on a full disk this runs in the event loop; elsewhere it is a no-op */
     pack_u16(&packer, (uint16_t)key.size);
     pack_u32(&packer, (uint32_t)value.size);
@@ -80,6 +83,13 @@ struct entries {
     unsigned table;
     size_t last_size; /* of this table's previous key; 0 if none */
     uint8_t last[KEY_SIZE_MAX];
+};
+
+struct entry {
+    struct slice key;
+    size_t size;       /* of the whole value */
+    size_t offset;     /* of `part` in the value */
+    struct slice part; /* valid until the next read */
 };
 
 /* Consume the next `size` bytes, at most BUFFER_SIZE. Return INVALID if there are fewer. */
@@ -137,13 +147,19 @@ static enum status take_key_size(struct entries *entries, uint16_t *out_size)
     return entries->unread.size == 0 && entries->at == entries->end ? NOT_FOUND : INVALID;
 }
 
-/* Return NOT_FOUND after the last entry. The slices are valid until the next call. */
-static enum status next_entry(struct entries *entries, struct slice *out_key,
-                              struct slice *out_value)
+/* Read the part of the value that follows entry->part. */
+static enum status take_part(struct entries *entries, struct entry *entry)
+{
+    entry->offset += entry->part.size;
+    return take(entries, MIN(entry->size - entry->offset, BUFFER_SIZE), &entry->part);
+}
+
+/* Read the next key, and the first part of its value. */
+static enum status take_entry(struct entries *entries, struct entry *out_entry)
 {
     struct unpacker unpacker;
     uint16_t key_size = 0;
-    uint32_t value_size;
+    struct entry entry = { .offset = 0 };
     struct slice bytes = SLICE_NONE;
     enum status status;
 
@@ -151,32 +167,42 @@ static enum status next_entry(struct entries *entries, struct slice *out_key,
         (status = take(entries, 4, &bytes)) != OK)
         return status;
     unpacker = unpacker_of(bytes);
-    value_size = unpack_u32(&unpacker);
-    if (key_size > KEY_SIZE_MAX || value_size > VALUE_SIZE_MAX)
+    entry.size = unpack_u32(&unpacker);
+    if (key_size > KEY_SIZE_MAX ||
+        entry.size > entries->unread.size + (entries->end - entries->at))
         return INVALID;
-    if ((status = take(entries, (size_t)key_size + value_size, &bytes)) != OK)
+    if ((status = take(entries, key_size, &bytes)) != OK)
         return status;
-    *out_key = slice_of(bytes.data, key_size);
-    *out_value = slice_of(bytes.data + key_size, value_size);
-    if (slice_compare(slice_of(entries->last, entries->last_size), *out_key) >= 0)
+    if (slice_compare(slice_of(entries->last, entries->last_size), bytes) >= 0)
         return INVALID;
-    /* Pending writes would change the store after it was restored.  No backup has any. */
-    if (entries->table == TABLE_META && !redo_is_stripped(*out_key, *out_value))
-        return INVALID;
-    memcpy(entries->last, out_key->data, key_size);
+    memcpy(entries->last, bytes.data, key_size);
     entries->last_size = key_size;
+    entry.key = slice_of(entries->last, key_size);
+    if ((status = take_part(entries, &entry)) != OK)
+        return status;
+    /* Pending writes would change the store after it was restored.  No backup has any. */
+    if (entries->table == TABLE_META && !redo_is_stripped(entry.key, entry.part))
+        return INVALID;
+    *out_entry = entry;
     return OK;
+}
+
+/* Advance to the value's next part, or else to the next entry, whose offset is then 0. `entry`
+ * starts zeroed. Return NOT_FOUND after the last entry. */
+static enum status next_part(struct entries *entries, struct entry *entry)
+{
+    return entry->offset + entry->part.size < entry->size ? take_part(entries, entry)
+                                                          : take_entry(entries, entry);
 }
 
 enum status entries_check(const struct byte_range *bytes)
 {
     struct entries entries;
-    struct slice key;
-    struct slice value;
+    struct entry entry = { .size = 0 };
     enum status status = entries_begin(bytes, &entries);
 
     while (status == OK)
-        status = next_entry(&entries, &key, &value);
+        status = next_part(&entries, &entry);
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -184,14 +210,19 @@ enum status entries_fill(const struct byte_range *bytes, const char *path, uint6
 {
     CLEANUP(filler_close) struct filler filler = { .env = NULL };
     struct entries entries;
-    struct slice key;
-    struct slice value;
+    struct entry entry = { .size = 0 };
+    uint8_t *value = NULL;
     enum status status = entries_begin(bytes, &entries);
 
     if (status == OK)
         status = filler_open(path, map_size, &filler);
-    while (status == OK && (status = next_entry(&entries, &key, &value)) == OK)
-        status = filler_put(&filler, (enum table)entries.table, key, value);
+    while (status == OK && (status = next_part(&entries, &entry)) == OK) {
+        if (entry.offset == 0)
+            status = filler_reserve(&filler, (enum table)entries.table, entry.key, entry.size,
+                                    &value);
+        if (status == OK && value != NULL)
+            memcpy(value + entry.offset, entry.part.data, entry.part.size);
+    }
     return status == NOT_FOUND ? filler_finish(&filler) : status;
 }
 
@@ -212,18 +243,17 @@ static enum status match_counts(struct store_txn *txn, const uint64_t counted[TA
 static enum status match_all(struct entries *entries, struct store_txn *txn)
 {
     uint64_t counted[TABLE_COUNT] = { 0 };
-    struct slice key = SLICE_NONE;
-    struct slice value = SLICE_NONE;
+    struct entry entry = { .size = 0 };
     struct slice held = SLICE_NONE;
     enum status status;
 
-    while ((status = next_entry(entries, &key, &value)) == OK) {
-        counted[entries->table]++;
-        status = table_get(txn, (enum table)entries->table, key, &held);
-        if (status == NOT_FOUND || (status == OK && !slice_equal(held, value)))
+    while ((status = next_part(entries, &entry)) == OK) {
+        counted[entries->table] += entry.offset == 0;
+        if ((status = table_get(txn, (enum table)entries->table, entry.key, &held)) != OK)
+            return status == NOT_FOUND ? EXISTS : status;
+        if (held.size != entry.size ||
+            !slice_equal(slice_of(held.data + entry.offset, entry.part.size), entry.part))
             return EXISTS;
-        if (status != OK)
-            return status;
     }
     return status == NOT_FOUND ? match_counts(txn, counted) : status;
 }

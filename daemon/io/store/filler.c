@@ -71,6 +71,21 @@ enum status filler_put(struct filler *filler, enum table table, struct slice key
     return status == OK ? put(filler, table, key, value, MDB_APPEND) : status;
 }
 
+enum status filler_reserve(struct filler *filler, enum table table, struct slice key,
+                           size_t size, uint8_t **out_value)
+{
+    MDB_val k = { key.size, (void *)(uintptr_t)key.data };
+    MDB_val v = { size, NULL };
+    enum status status = prepare(filler, key.size + size);
+
+    if (status == OK)
+        status = status_of_lmdb(
+            mdb_put(filler->txn, filler->tables[table], &k, &v, MDB_APPEND | MDB_RESERVE));
+    if (status == OK)
+        *out_value = v.mv_data;
+    return status;
+}
+
 enum status filler_set(struct filler *filler, enum table table, struct slice key,
                        const struct slice *value)
 {

@@ -22,6 +22,9 @@ enum status filler_open(const char *path, uint64_t map_size,
 /* Append an entry. A table's keys must come in ascending order, or this returns EXISTS. */
 enum status filler_put(struct filler *filler, enum table table, struct slice key,
                        struct slice value) MUST_CHECK;
+/* Do the same, but let the caller write the whole value, before the next call. */
+enum status filler_reserve(struct filler *filler, enum table table, struct slice key,
+                           size_t size, uint8_t **out_value) MUST_CHECK;
 /* Add or replace an entry at any position, or delete it if `value` is NULL. */
 enum status filler_set(struct filler *filler, enum table table, struct slice key,
                        const struct slice *value) MUST_CHECK;
