@@ -378,5 +378,5 @@ enum status handover_refill(struct node *node, const struct roster_entry *chapte
     while (status == OK && rows_next(rows, &row))
         if (row.type == RECORD_MEMBER)
             status = refill(node, chapter->code, &row);
-    return status;
+    return status == OK ? rows_status(rows) : status;
 }

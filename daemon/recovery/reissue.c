@@ -488,7 +488,7 @@ static enum status merge_arrivals(struct node *node, const struct store_retained
     while (status == OK && rows_next(rows, &row))
         if (row.type == RECORD_MEMBER)
             status = merge_second_arrival(node, row.id);
-    return status;
+    return status == OK ? rows_status(rows) : status;
 }
 
 /* R21.24: a member from the common history whom the state lacks was removed there, and the
@@ -513,7 +513,7 @@ static enum status remove_missing(struct node *node, const struct store_retained
 
             status = gate_apply(node, &op, HISTORY_BY_RECOVERY, &result);
         }
-    return status;
+    return status == OK ? rows_status(rows) : status;
 }
 
 static enum status after_surplus(struct node *node, const struct store_retained *state)
