@@ -74,7 +74,7 @@ enum status census_add(struct node *node, uint32_t generation, const struct cens
 
 struct sums {
     uint64_t by_status[MEMBER_STATUS_COUNT];
-    uint64_t linked; /* only active ones */
+    uint64_t linked[MEMBER_STATUS_COUNT];
 };
 
 static enum status add_up(void *context, const uint8_t key[CENSUS_KEY_SIZE], uint64_t count)
@@ -86,8 +86,8 @@ static enum status add_up(void *context, const uint8_t key[CENSUS_KEY_SIZE], uin
     sums->by_status[MEMBER_NONE] += count;
     if (group.status < MEMBER_STATUS_COUNT)
         sums->by_status[group.status] += count;
-    if (group.status == MEMBER_ACTIVE && group.linked)
-        sums->linked += count;
+    if (group.status < MEMBER_STATUS_COUNT && group.linked)
+        sums->linked[group.status] += count;
     return OK;
 }
 
@@ -112,5 +112,12 @@ uint64_t census_members(struct node *node, const struct node_feed *feed,
 
 uint64_t census_linked(struct node *node, const struct node_feed *feed)
 {
-    return sums_of(node, feed).linked;
+    return sums_of(node, feed).linked[MEMBER_ACTIVE];
+}
+
+uint64_t census_own_applicants(struct node *node)
+{
+    const struct sums sums = sums_of(node, feeds_own(node));
+
+    return sums.by_status[MEMBER_PENDING] - sums.linked[MEMBER_PENDING];
 }

@@ -43,5 +43,7 @@ uint64_t census_members(struct node *node, const struct node_feed *feed,
                         enum member_status status);
 /* Return how many of the feed's active members are linked, likewise. */
 uint64_t census_linked(struct node *node, const struct node_feed *feed);
+/* Return how many of this node's pending members are not linked, likewise. */
+uint64_t census_own_applicants(struct node *node);
 
 #endif

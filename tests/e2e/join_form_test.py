@@ -12,7 +12,7 @@ import urllib.request
 
 from api import Api, add, equal, new_token, read
 from applying import begin_applications, members
-from federation import SLOW, Federation, check, free_port_pair, main, wait_until
+from federation import MENDED, SLOW, Federation, check, free_port_pair, main, wait_until
 from list_server import written
 from page_server import page_of
 from skips import skip
@@ -90,6 +90,17 @@ def test_the_answer_reveals_nobody():
         equal(alarms(fr), [])
 
 
+def test_applicants_from_hq_leave_the_form_open():
+    with Federation() as f, page_of(f.join("fr")) as page:
+        fr = f.nodes["fr"]
+        form = Api(page, new_token(fr, "form", "apply"))
+        f.hq.apply([{"op": "put", "fields": {"name": "Person %d" % i, "applies_to": "fr"}}
+                    for i in range(LIMIT)])
+        wait_until(lambda: len(members(fr)) == LIMIT, MENDED, "the applicants arrive", 0.1)
+        equal((seen(form, "Nia New")[0], alarms(fr)), (202, []))
+        equal([x["status"] for x in fr.json("members", "list", "--search", "Nia")], ["pending"])
+
+
 def test_the_manuals_handler():
     if shutil.which("php") is None:
         return skip("the package php-cli is not installed")
@@ -138,4 +149,5 @@ def test_the_manuals_handler():
 
 
 if __name__ == "__main__":
-    main(test_the_answer_reveals_nobody, test_the_manuals_handler)
+    main(test_the_answer_reveals_nobody, test_applicants_from_hq_leave_the_form_open,
+         test_the_manuals_handler)

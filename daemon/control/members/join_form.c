@@ -7,7 +7,6 @@
 #include "daemon/members/authors.h"
 #include "daemon/own/history.h"
 #include "daemon/records/census.h"
-#include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
@@ -27,7 +26,7 @@
 
 static bool is_full(struct node *node)
 {
-    return census_members(node, feeds_own(node), MEMBER_PENDING) >= JOIN_FORM_WAITING_MAX;
+    return census_own_applicants(node) >= JOIN_FORM_WAITING_MAX;
 }
 
 bool join_form_is_closed(struct node *node)

@@ -9,7 +9,7 @@
 
 #include "daemon/control/request.h"
 
-#define JOIN_FORM_WAITING_MAX 1000 /* pending members, however they came */
+#define JOIN_FORM_WAITING_MAX 1000 /* pending members, except those from HQ */
 
 enum status join_form_save(struct request *request, struct mp_writer *writer) MUST_CHECK;
 /* Check whether the node has a token for a form, and refuses its applicants as too many. */
