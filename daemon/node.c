@@ -28,6 +28,7 @@
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/mirror_mark.h"
 #include "daemon/gate/origin.h"
+#include "daemon/gate/outgoing.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
@@ -370,7 +371,7 @@ void node_close(struct node **node_pointer)
     persons_done(node->persons);
     jobs_drop_all(node);
     serve_drop_all(node);
-    transfers_done(node->transfers);
+    outgoing_done(node->outgoing_indexes);
     batch_forget(node);
     free(node->batch);
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* adoption.c - Look up an id among all feeds' members, erasures, departures and transfers. */
 #include "daemon/gate/adoption.h"
+#include "daemon/gate/outgoing.h"
 #include "daemon/gate/trail.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/own/write.h"
@@ -10,78 +11,24 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/base/array.h"
-#include "proto/members/transfer.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define ARRIVAL_BYTES_MAX 128 /* of a feed's size limit, in either tier */
 
-struct adoption_offer {
-    uint8_t member[ID_SIZE];
-    char to[CODE_SIZE];
-};
-
 /* --- the feeds ---------------------------------------------------------------------------- */
 
-void adoption_done(struct adoption *adoption)
-{
-    free(adoption->offers);
-}
-
-static enum status add_offer(struct adoption *adoption, const struct transfer *transfer)
-{
-    struct adoption_offer *offers = array_grow(
-        adoption->offers, sizeof *offers, adoption->offer_count, &adoption->offer_capacity, 64);
-
-    if (offers == NULL)
-        return NO_MEMORY;
-    adoption->offers = offers;
-    memcpy(adoption->offers[adoption->offer_count].member, transfer->member, ID_SIZE);
-    memcpy(adoption->offers[adoption->offer_count++].to, transfer->to, CODE_SIZE);
-    return OK;
-}
-
-static bool has_any(struct node *node, uint32_t feed, enum record_type type)
-{
-    struct typed_records records = typed_records_of(node, feed, type);
-    struct change record;
-
-    return typed_records_next(&records, &record);
-}
-
-static enum status load_feed(struct node *node, struct adoption *adoption, uint32_t feed)
-{
-    const char *code = node->feeds->list[feed]->replica.feed.origin;
-    struct typed_records records = typed_records_of(node, feed, RECORD_TRANSFER);
-    struct transfer transfer;
-    struct change record;
-    enum status status = OK;
-
-    adoption->has_endings[feed] =
-        has_any(node, feed, RECORD_ERASURE) || has_any(node, feed, RECORD_DEPARTURE);
-    while (status == OK && typed_records_next(&records, &record))
-        if (transfer_read(&record, code, &transfer) && transfer.state == TRANSFER_RELEASED &&
-            strcmp(transfer.from, code) == 0)
-            status = add_offer(adoption, &transfer);
-    return status;
-}
-
-static enum status load(struct node *node, struct adoption *adoption)
+static void load(struct node *node, struct adoption *adoption)
 {
     const size_t count = node->feeds->replica.feed_count;
-    enum status status = OK;
 
     adoption->loaded = true;
     for (size_t i = 0; i < count; i++)
         adoption->any_revoked |= node->feeds->list[i]->replica.revoked;
-    for (uint32_t i = 0; adoption->any_revoked && i < count && status == OK; i++)
-        status = load_feed(node, adoption, i);
-    if (adoption->offer_count != 0)
-        qsort(adoption->offers, adoption->offer_count, sizeof *adoption->offers, uuid_compare);
-    return status;
+    for (uint32_t i = 0; adoption->any_revoked && i < count; i++)
+        adoption->has_endings[i] = !typed_records_none(node, i, RECORD_ERASURE) ||
+                                   !typed_records_none(node, i, RECORD_DEPARTURE);
 }
 
 /* --- one id ------------------------------------------------------------------------------- */
@@ -144,19 +91,26 @@ static enum status check_feed(struct node *node, const struct adoption *adoption
     return adoption->has_endings[feed] ? check_ending(node, feed, &stop, verdict) : OK;
 }
 
-static void check_offers(const struct adoption *adoption, const uint8_t id[ID_SIZE],
-                         struct adoption_verdict *verdict)
+static enum status check_offers(struct node *node, const uint8_t id[ID_SIZE],
+                                struct adoption_verdict *verdict)
 {
-    const struct adoption_offer *offer =
-        adoption->offer_count == 0 ? NULL
-                                   : bsearch(id, adoption->offers, adoption->offer_count,
-                                             sizeof *adoption->offers, uuid_compare);
+    uint8_t departure[ID_SIZE];
 
-    if (offer != NULL)
-        (void)snprintf(verdict->refusal, sizeof verdict->refusal,
-                       "this member is being transferred to chapter %s, which has yet to "
-                       "accept them. Delete the row",
-                       offer->to);
+    erased_record_id(RECORD_DEPARTURE, id, departure);
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+        struct outgoing_search search;
+        const enum status status = outgoing_search(node, feed, departure, &search);
+
+        if (status != OK)
+            return status;
+        while (outgoing_next(&search))
+            if (search.transfer.state == TRANSFER_RELEASED)
+                (void)snprintf(verdict->refusal, sizeof verdict->refusal,
+                               "this member is being transferred to chapter %s, which has yet "
+                               "to accept them. Delete the row",
+                               search.transfer.to);
+    }
+    return OK;
 }
 
 enum status adoption_check(struct node *node, struct adoption *adoption,
@@ -166,12 +120,14 @@ enum status adoption_check(struct node *node, struct adoption *adoption,
     const struct trail_stop here = trail_here(node, id);
     struct adoption_verdict verdict = { .from = "" };
     bool is_member = false;
-    enum status status = adoption->loaded ? OK : load(node, adoption);
+    enum status status = OK;
 
-    if (status == OK && adoption->any_revoked)
+    if (!adoption->loaded)
+        load(node, adoption);
+    if (adoption->any_revoked)
         status = trail_is_member(node, &here, &is_member);
     if (status == OK && adoption->any_revoked && !is_member) {
-        check_offers(adoption, id, &verdict);
+        status = check_offers(node, id, &verdict);
         for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
             if (i != node->feeds->own)
                 status = check_feed(node, adoption, i, id, &verdict);

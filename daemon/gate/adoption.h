@@ -18,10 +18,7 @@ struct write_usage;
 struct adoption {
     bool loaded;
     bool any_revoked;
-    bool has_endings[ORIGINS_MAX]; /* by feed: it has erasures or departures */
-    struct adoption_offer *offers; /* released members, sorted by id */
-    size_t offer_count;
-    size_t offer_capacity;
+    bool has_endings[ORIGINS_MAX]; /* by feed: it may have erasures or departures */
 };
 
 struct adoption_verdict {
@@ -29,7 +26,6 @@ struct adoption_verdict {
     char refusal[ADOPTION_REASON_SIZE]; /* why the id cannot be used, or "" */
 };
 
-void adoption_done(struct adoption *adoption);
 /* Examine the id of a put.  Both texts are empty if no revoked chapter is involved.  `imported`
  * says that the put is a row of an import, and not an edit that merely names the id. */
 enum status adoption_check(struct node *node, struct adoption *adoption,

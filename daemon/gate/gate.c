@@ -186,7 +186,7 @@ static enum status apply(struct node *node, const struct write_op *op, const cha
 static enum status apply_alone(struct node *node, struct write_op op, const char *who,
                                struct write_result *result)
 {
-    CLEANUP(returns_cache_done) struct returns_cache cache = { 0 };
+    struct returns_cache cache = { 0 };
 
     op.cache = &cache;
     return apply(node, &op, who, result);

@@ -232,8 +232,7 @@ enum status member_index_note(struct node *node, const struct write_op *op,
     struct member_index *index = node->member_index;
     enum status status = OK;
 
-    if (op->source == FROM_ERASURE || op->recovered != NULL ||
-        index->outdated > OUTDATED_MIN + index->table.count / 2)
+    if (op->recovered != NULL || index->outdated > OUTDATED_MIN + index->table.count / 2)
         member_index_done(index);
     if (node->batch->scratch.exists)
         sketches_blank(&index->sketches, node->batch->scratch.old_seq);

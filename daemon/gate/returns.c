@@ -5,6 +5,7 @@
 #include "daemon/gate/membership.h"
 #include "daemon/gate/merges.h"
 #include "daemon/gate/movers.h"
+#include "daemon/gate/outgoing.h"
 #include "daemon/gate/policy.h"
 #include "daemon/gate/trail.h"
 #include "daemon/own/batch.h"
@@ -17,22 +18,16 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
-#include "proto/members/transfer.h"
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define ADD_BY_HAND                                                                            \
     "If they have rejoined or this is someone else, use chapterctl members add --again"
 #define MATCHES_ERASED                                                                         \
     "matches a person who was erased from this chapter; if they have rejoined or "             \
     "this is someone else, use chapterctl members add --again"
-
-void returns_cache_done(struct returns_cache *cache)
-{
-    adoption_done(&cache->adoption);
-    id_table_done(&cache->released);
-}
 
 static enum status refuse(struct write_result *result, struct refusal refusal,
                           const char *error)
@@ -55,51 +50,36 @@ struct search {
 };
 
 /* The departure is written only once the member has arrived. */
-static enum status load_released(struct node *node, struct returns_cache *cache)
+static enum status find_released(struct node *node, const uint8_t departure[ID_SIZE],
+                                 char out[CODE_SIZE])
 {
-    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
-    struct transfer transfer;
-    struct change record;
-    enum status status = OK;
+    struct outgoing_search search;
+    const enum status status = outgoing_search(node, node->feeds->own, departure, &search);
 
-    _Static_assert(CODE_SIZE == ID_SIZE, "load_released");
-    if (cache->knows_feed)
-        return OK;
-    cache->knows_feed = true;
-    cache->no_erasures = typed_records_none(node, node->feeds->own, RECORD_ERASURE);
-    cache->any_departures = !typed_records_none(node, node->feeds->own, RECORD_DEPARTURE);
-    while (status == OK && typed_records_next(&records, &record)) {
-        uint8_t departure[ID_SIZE];
-
-        if (!transfer_read(&record, node->self->code, &transfer) ||
-            transfer.state != TRANSFER_RELEASED || transfer.dissolved[0] != '\0')
-            continue;
-        erased_record_id(RECORD_DEPARTURE, transfer.member, departure);
-        status = id_table_add(&cache->released, departure, (const uint8_t *)transfer.to);
-    }
-    return status;
+    if (status != OK)
+        return status;
+    while (outgoing_next(&search))
+        if (search.transfer.state == TRANSFER_RELEASED &&
+            search.transfer.dissolved[0] == '\0') {
+            memcpy(out, search.transfer.to, CODE_SIZE);
+            return OK;
+        }
+    return NOT_FOUND;
 }
 
 static enum status find_destination(const struct search *search,
                                     const uint8_t departure[ID_SIZE], char out[CODE_SIZE])
 {
     struct node *node = search->node;
-    const struct id_entry *entry;
     struct change record;
     struct slice code;
-    enum status status =
+    const enum status status =
         typed_records_read(node, node->feeds->own, RECORD_DEPARTURE, departure, &record);
 
     if (status == OK && mp_map_get_text(record.value[TIER_FEDERATION], "chapter", &code) &&
         slice_copy_text(code, out, CODE_SIZE))
         return OK;
-    if ((status != OK && status != NOT_FOUND) ||
-        (status = load_released(node, search->op->cache)) != OK)
-        return status;
-    if ((entry = id_table_next(&search->op->cache->released, departure, NULL)) == NULL)
-        return NOT_FOUND;
-    memcpy(out, entry->id, CODE_SIZE);
-    return OK;
+    return status == OK || status == NOT_FOUND ? find_released(node, departure, out) : status;
 }
 
 /* The record that was kept in a merge resembles the other, but may be restored or, once it is
@@ -165,12 +145,19 @@ static enum status refuse_moved(const struct search *search, const struct gone_n
 
 static enum status check_departure(const struct search *search)
 {
-    const struct returns_cache *cache = search->op->cache;
+    struct node *node = search->node;
+    struct returns_cache *cache = search->op->cache;
     struct gone_note note = { .released = false };
-    enum status status = load_released(search->node, search->op->cache);
+    enum status status;
 
-    if (status != OK || (!cache->any_departures && cache->released.count == 0))
-        return status;
+    if (!cache->knows_feed) {
+        cache->knows_feed = true;
+        cache->no_erasures = typed_records_none(node, node->feeds->own, RECORD_ERASURE);
+        cache->any_movers = !typed_records_none(node, node->feeds->own, RECORD_DEPARTURE) ||
+                            !typed_records_none(node, node->feeds->own, RECORD_TRANSFER);
+    }
+    if (!cache->any_movers)
+        return OK;
     erased_record_id(RECORD_DEPARTURE, search->op->id, note.departure);
     status = refuse_moved(search, &note, true);
     return status == NOT_FOUND ? OK : status;
@@ -314,13 +301,12 @@ static bool is_outdated(const struct search *search, const struct gone_note *not
            find_destination(search, id, chapter) == NOT_FOUND;
 }
 
-/* Check whether the record that comes back was still a member after the latest erasure, or
- * after that of its address.  It is then a relative's, or that of someone who has rejoined. */
-static bool outlasted_erasures(struct node *node, const struct write_op *op)
+/* Return the change that made the latest erasure.  Return UINT64_MAX if that is not known. */
+static uint64_t find_last_erasure(struct node *node)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_ERASURE);
     struct change record;
-    bool outlasted = false;
+    uint64_t last = 0;
 
     while (typed_records_next(&records, &record)) {
         char key[META_NAME_SIZE];
@@ -328,13 +314,26 @@ static bool outlasted_erasures(struct node *node, const struct write_op *op)
 
         if (store_get_meta_uint(&node->turn->txn, erased_fact(record.id, FACT_SEQ, key),
                                 &first) != OK)
-            return false;
-        if (!(outlasted = (first != 0 ? first : record.seq) < op->removed_seq))
-            break;
+            return UINT64_MAX;
+        last = MAX(last, first != 0 ? first : record.seq);
     }
-    return outlasted || (op->present_s != 0 &&
-                         erased_was_before(node, ERASED_EMAIL, mp_map_text(op->fields, "email"),
-                                           op->present_s));
+    return last != 0 ? last : UINT64_MAX;
+}
+
+/* Check whether the record that comes back was still a member after the latest erasure, or
+ * after that of its address.  It is then a relative's, or that of someone who has rejoined. */
+static bool outlasted_erasures(struct node *node, const struct write_op *op)
+{
+    struct returns_cache *cache = op->cache;
+
+    if (op->present_s != 0 &&
+        erased_was_before(node, ERASED_EMAIL, mp_map_text(op->fields, "email"), op->present_s))
+        return true;
+    if (op->removed_seq == 0)
+        return false;
+    if (cache->last_erasure == 0)
+        cache->last_erasure = find_last_erasure(node);
+    return cache->last_erasure < op->removed_seq;
 }
 
 /* Check whether a retention rule erased the person, and get FACT_TERM.  An older version does

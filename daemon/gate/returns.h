@@ -8,18 +8,16 @@
 #define CHAPTERD_GATE_RETURNS_H
 
 #include "daemon/gate/adoption.h"
-#include "daemon/own/id_table.h"
 #include "daemon/own/write.h"
 
 /* What is looked up once for a series of changes in one turn.  A zeroed struct is empty. */
 struct returns_cache {
     struct adoption adoption;
     bool knows_notes, any_notes;
-    bool knows_feed, any_departures, no_erasures;
-    struct id_table released; /* id of the future departure -> code of the new chapter */
+    bool knows_feed, any_movers, no_erasures;
+    uint64_t last_erasure; /* its sequence number; 0: not looked up yet */
 };
 
-void returns_cache_done(struct returns_cache *cache);
 /* Check the id of a change, whose member is in the scratch area. */
 enum status returns_check_id(struct node *node, const struct write_op *op,
                              struct write_result *result) MUST_CHECK;

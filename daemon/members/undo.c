@@ -36,7 +36,6 @@ void undo_done(struct undo *undo)
     free(undo->buffers);
     undo->buffers = NULL;
     later_removals_done(&undo->later);
-    returns_cache_done(&undo->cache);
     reverted_done(&undo->reverted);
 }
 

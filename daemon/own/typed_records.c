@@ -90,6 +90,13 @@ bool typed_records_none(struct node *node, uint32_t feed, enum record_type type)
            (status == OK && memcmp(id, records.after, TYPED_RECORDS_PREFIX_SIZE) != 0);
 }
 
+/* R24.1: there can be one record of these types for every member. */
+static bool is_limited(enum record_type type)
+{
+    return type != RECORD_TRANSFER && type != RECORD_ERASURE && type != RECORD_ARRIVAL &&
+           type != RECORD_DEPARTURE;
+}
+
 bool typed_records_next(struct typed_records *records, struct change *out_record)
 {
     struct node *node = records->node;
@@ -98,8 +105,7 @@ bool typed_records_next(struct typed_records *records, struct change *out_record
     uint8_t id[ID_SIZE];
 
     while (txn != NULL && !node->turn->failed &&
-           (records->count < TYPED_RECORDS_MAX || records->type == RECORD_TRANSFER ||
-            records->type == RECORD_DEPARTURE) &&
+           (records->count < TYPED_RECORDS_MAX || !is_limited(records->type)) &&
            store_next_id(txn, generation, records->after, id) == OK &&
            memcmp(id, records->after, TYPED_RECORDS_PREFIX_SIZE) == 0) {
         memcpy(records->after, id, ID_SIZE);

@@ -6,7 +6,6 @@
 #define CHAPTERD_TRANSFERS_STATE_H
 
 #include "daemon/core/transfer.h"
-#include "daemon/transfers/by_member.h"
 #include "daemon/transfers/lost_fields.h"
 
 /* What this node remembers about another chapter. */
@@ -34,7 +33,6 @@ struct schedule {
 
 struct transfers {
     struct schedule schedule;
-    struct by_member by_member;
     struct lost_fields lost_fields;
     uint64_t batch_seq; /* of this node's feed when the acceptance of a batch began */
     uint64_t awaited; /* accepted members who have not arrived yet, and need room in the feed */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* transfer_view.c - Assemble the state of a transfer from the two chapters' feeds. */
 #include "daemon/transfers/transfer_view.h"
+#include "daemon/gate/outgoing.h"
 #include "daemon/gate/trail.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
@@ -233,14 +234,17 @@ bool transfer_walk_next(struct transfer_walk *walk, struct transfer_view *out_vi
 bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
                              struct transfer_view *out_view)
 {
-    struct by_member *index = &node->transfers->by_member;
-    const struct id_entry *entry = NULL;
+    struct outgoing_search search;
+    uint8_t departure[ID_SIZE];
 
-    if (turn_check(node, by_member_update(node, index)) != OK)
+    erased_record_id(RECORD_DEPARTURE, member, departure);
+    if (turn_check(node, outgoing_search(node, node->feeds->own, departure, &search)) != OK)
         return false;
-    while ((entry = id_table_next(&index->table, member, entry)) != NULL)
-        if (transfer_view_own(node, entry->id, out_view))
+    while (outgoing_next(&search))
+        if (search.transfer.dissolved[0] == '\0') { /* otherwise the member is not HQ's own */
+            transfer_view_take(node, &search.transfer, out_view);
             return true;
+        }
     return false;
 }
 

@@ -32,11 +32,6 @@
 #define RECORDS_PER_ARRIVAL 2 /* the member and the arrival */
 #define BYTES_PER_ARRIVAL 512 /* a generous estimate for one tier */
 
-void transfers_done(struct transfers *transfers)
-{
-    id_table_done(&transfers->by_member.table);
-}
-
 /* A batch must not push everything else out of the log. */
 static void log_state(struct node *node, const struct transfer *transfer)
 {

@@ -27,8 +27,6 @@ struct transfer_acceptance {
     const uint8_t *into; /* the member with whom to merge the person, or NULL */
 };
 
-void transfers_done(struct transfers *transfers);
-
 /* Call this after removing a transfer's box.  Its bytes wait for each node's daily purge,
  * unless a recovery had brought back the box of an erased person (R24.9). */
 enum status transfers_box_removed(struct node *node,

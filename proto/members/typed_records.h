@@ -10,7 +10,8 @@
 #include "proto/record.h"
 
 #define TYPED_RECORDS_PREFIX_SIZE 4
-/* Per type and feed, except for transfers.  Any more are replicated but not read. */
+/* Offices, or entries of income, in one feed.  A node refuses to write more, and reads no more
+ * of another node's. */
 #define TYPED_RECORDS_MAX 2000
 
 /* Turn 16 bytes into an id of the given type.  90 of the original bits are kept. */

@@ -5,21 +5,25 @@
 
 #include "daemon/control/history/history_index.h"
 #include "daemon/control/search/search_index.h"
+#include "daemon/erasure/erase.h"
 #include "daemon/gate/gate.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/trail.h"
 #include "daemon/io/store/state.h"
 #include "daemon/members/imports.h"
 #include "daemon/members/lapse.h"
+#include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/pending_work.h"
 #include "proto/base/date.h"
+#include "proto/members/transfer.h"
 
 #include <dlfcn.h>
 #include <sodium.h>
@@ -294,6 +298,117 @@ static void test_edits_read_little(void **state)
         check_reads(hq, round, "an idle hour");
     }
     assert_int_equal(hq->node->lapse->foreseen, MEMBERS - 10);
+}
+
+static void erase(struct hq *hq, unsigned member)
+{
+    struct write_result result;
+
+    assert_ok(erase_member(hq->node, op_on(member).id, "test", &result));
+    assert_ok(result.status);
+}
+
+/* A chapter looks for a linked member's second row between the erasures that it follows. */
+static void test_searches_between_erasures_read_little(void **state)
+{
+    static const char address[] = "\x81\xa5"
+                                  "email\xa9m99@x.org";
+    struct hq *hq = *state;
+    struct member_search search;
+
+    put_all(hq);
+    for (unsigned member = 0; member < 3; member++) {
+        erase(hq, member);
+        work.reads = 0;
+        member_index_search(hq->node, BY_ADDRESS, slice_of_text(address), &search);
+        assert_true(member_index_next(&search));
+        assert_true(member == 0 || work.reads <= READS_MAX);
+    }
+}
+
+static void release(struct hq *hq, unsigned member)
+{
+    static const uint8_t box[64];
+    struct transfer offer = {
+        .from = "hq", .to = "fr", .state = TRANSFER_RELEASED, .sealed = { box, sizeof box }
+    };
+    struct mp_writer writer;
+    uint8_t bytes[2 * FIELDS_SIZE];
+
+    memcpy(offer.member, op_on(member).id, ID_SIZE);
+    transfer_derive_id(&offer, 0);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    transfer_write(&writer, &offer, "hq");
+    assert_ok(typed_records_put(hq->node, RECORD_TRANSFER, offer.id, mp_writer_bytes(&writer),
+                                SLICE_NONE));
+}
+
+static struct write_result put_back(struct hq *hq, unsigned member, uint64_t removed_seq)
+{
+    struct write_op op = op_on(member);
+    struct write_result result;
+    struct mp_writer writer;
+    uint8_t bytes[FIELDS_SIZE];
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 2);
+    write_numbered(&writer, "email", 1 + member);
+    mp_write_key_text(&writer, "name", "Somebody");
+    op.fields = mp_writer_bytes(&writer);
+    op.removed_seq = removed_seq;
+    assert_ok(gate_apply(hq->node, &op, "test", &result));
+    return result;
+}
+
+/* During a merger, the gate checks each newcomer against the offers. */
+static void test_newcomers_among_many_offers_read_little(void **state)
+{
+    struct hq *hq = *state;
+    struct roster_entry revoked = {
+        .code = "lu", .name = "lu", .epoch = 1, .instance = 1, .state = CHAPTER_REVOKED
+    };
+
+    randombytes_buf(revoked.sign_key, KEY_SIZE);
+    randombytes_buf(revoked.curve_key, KEY_SIZE);
+    assert_ok(write_roster(hq->node, &revoked));
+    settle(hq);
+    for (unsigned member = 0; member < MEMBERS; member++)
+        release(hq, member);
+    for (unsigned round = 0; round < 3; round++) {
+        work.reads = 0;
+        assert_ok(put_back(hq, MEMBERS + round, 0).status);
+        assert_true(round == 0 || work.reads <= READS_MAX);
+        release(hq, 2 * MEMBERS + round);
+        assert_int_equal(put_back(hq, 2 * MEMBERS + round, 0).status, REFUSED);
+    }
+}
+
+/* Of two records with one address, one is removed and the other is erased later.  The removed
+ * one must stay out, however many people were erased before. */
+static void test_the_last_of_many_erasures_counts(void **state)
+{
+    struct hq *hq = *state;
+    uint8_t record[ID_SIZE];
+    unsigned last = MEMBERS - 1;
+    const unsigned twin = MEMBERS;
+
+    put_all(hq);
+    do /* choose an erasure whose record is near the end of the list */
+        erased_record_id(RECORD_ERASURE, op_on(--last).id, record);
+    while (record[TYPED_RECORDS_PREFIX_SIZE] < 0xf0);
+    for (unsigned member = 0; member < last; member++) {
+        erase(hq, member);
+        if (member % 500 == 0)
+            turns(hq, 1);
+    }
+    put_member(hq, twin, 1 + twin, 2, true);
+    remove_member(hq, twin, "test");
+    const uint64_t removed_seq = hq->node->batch->seq;
+
+    put_member(hq, last, 1 + twin, 2, true);
+    erase(hq, last);
+    assert_int_equal(put_back(hq, twin, removed_seq).status, REFUSED);
+    assert_ok(put_back(hq, twin, hq->node->batch->seq + 1).status);
 }
 
 static void test_the_history_index_follows(void **state)
@@ -744,6 +859,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_edits_read_little),
+        TEST(test_searches_between_erasures_read_little),
+        TEST(test_newcomers_among_many_offers_read_little),
+        TEST(test_the_last_of_many_erasures_counts),
         TEST(test_the_history_index_follows),
         cmocka_unit_test(test_lookups_equal_a_scan),
         TEST(test_lapse_figures_equal_a_recount),

@@ -118,7 +118,7 @@ static bool is_repeat(struct slice form, const struct slice member[TIERS_ALL])
 /* Add the applicant, or in a trial only check the fields. */
 static enum status add(struct request *request, bool trial, bool tagged)
 {
-    CLEANUP(operation_context_done) struct op_context context = { 0 };
+    struct op_context context = { 0 };
     CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
     struct write_op op = { .source = FROM_HAND, .trial = trial, .again = trial };
     struct op_outcome outcome = { 0 };

@@ -104,11 +104,6 @@ static enum status adopt_or_write(struct request *request, struct op_context *co
     return OK;
 }
 
-void operation_context_done(struct op_context *context)
-{
-    returns_cache_done(&context->cache);
-}
-
 enum status operation_apply(struct request *request, struct op_context *context,
                             struct write_op op, const char *who, struct op_outcome *out)
 {

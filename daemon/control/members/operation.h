@@ -28,7 +28,6 @@ struct op_context {
     bool no_reviews; /* no imported row waits for a review */
 };
 
-void operation_context_done(struct op_context *context);
 /* Apply a change.  A refusal is reported in the outcome.  Any status other than OK means that
  * the turn has failed. */
 enum status operation_apply(struct request *request, struct op_context *context,

@@ -365,7 +365,7 @@ static enum status save_form(struct request *request, struct mp_writer *writer)
 
 enum status control_members_save(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(operation_context_done) struct op_context context = { 0 };
+    struct op_context context = { 0 };
     const bool confirmed = ARGUMENT(request, confirm)->flag;
     CLEANUP(save_done)
     struct save save = { .request = request,

@@ -210,7 +210,7 @@ static void write_undo(struct mp_writer *writer, const struct import *bulk)
 static enum status apply_all(struct request *request, struct mp_reader *ops, size_t count,
                              const char *who, struct mp_writer *writer)
 {
-    CLEANUP(operation_context_done) struct op_context context = { 0 };
+    struct op_context context = { 0 };
     struct op_outcome outcome;
     enum status status;
 
@@ -246,7 +246,7 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
                                const char *who, struct mp_writer *writer)
 {
     CLEANUP(mp_writer_done) struct mp_writer failed = { 0 };
-    CLEANUP(operation_context_done) struct op_context context = { 0 };
+    struct op_context context = { 0 };
     struct op_outcome outcome;
     struct consequence_counts counts = { 0 };
     size_t failed_count = 0;
