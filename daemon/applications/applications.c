@@ -24,7 +24,9 @@
 #include "daemon/turn/turn.h"
 
 #define SURPLUS_PAUSE_MS 3000 /* for the changes that HQ has written again to arrive */
-#define UNREAD UINT64_MAX     /* not 0, to which a dropped turn can take the copy back */
+#define LIMIT_FACTOR                                                                           \
+    0x9e3779b97f4a7c15u   /* keeps changes of the two limits from canceling out */
+#define UNREAD UINT64_MAX /* not 0, to which a dropped turn can take the copy back */
 
 void applications_forget(struct node *node)
 {
@@ -46,6 +48,9 @@ static uint64_t roster_hash(const struct node *node)
         if (entry->state == CHAPTER_REVOKED || entry->is_group)
             hash +=
                 code_pair_hash(entry->code, entry->into) + (entry->state == CHAPTER_REVOKED);
+        /* Higher limits make room for the applicants whom the gate has refused. */
+        if (strcmp(entry->code, node->self->code) == 0)
+            hash += entry->records_max * LIMIT_FACTOR + entry->bytes_max;
     }
     return hash;
 }

@@ -18,7 +18,7 @@ struct node;
 struct applications {
     bool in_use;
     uint64_t hq_seq; /* HQ's feed when `in_use` and `roster` were read */
-    uint64_t roster; /* a hash of the chapters' types and fates */
+    uint64_t roster; /* a hash of the chapters' types and fates, and of this node's limits */
     uint64_t epoch;  /* of this node's feed */
     int64_t at_ms;   /* when unfinished work goes on; 0: there is none */
 };

@@ -355,7 +355,7 @@ enum status intake_turn(struct node *node)
         intake_done(intake);
         intake->epoch = hq_mark(node)->epoch;
         intake->hq_layers = link != NULL && link->layers;
-        node->linked->ask_again = false;
+        node->linked->ask_again = node->linked->lacks_room = false;
     }
     if (intake->answer.size != 0)
         status = write_answer(node);

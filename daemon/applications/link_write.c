@@ -77,8 +77,10 @@ enum status link_write(struct node *node, const uint8_t id[ID_SIZE], struct writ
                         &result);
     if (status == OK && result.status == OK)
         return linked_yield_to_surplus(node, id, result.seq);
-    if (status == OK)
-        log_event(LOG_WARNING, "event=application_refused field=\"%s\" reason=\"%s\"",
-                  result.field, result.error);
-    return status;
+    if (status != OK)
+        return status;
+    node->linked->lacks_room |= result.status == TOO_LARGE;
+    log_event(LOG_WARNING, "event=application_refused field=\"%s\" reason=\"%s\"", result.field,
+              result.error);
+    return OK;
 }

@@ -21,7 +21,7 @@ bool link_may_repair(struct node *node);
 enum status link_fields(const struct link_field *fields, struct slice others,
                         struct mp_writer *writer) MUST_CHECK;
 /* Put `fields` and op.fields into a member.  Return REFUSED if members may not change now.  A
- * refusal by the gate is only logged, because a retry would be refused too. */
+ * refusal by the gate is only logged.  The chapter asks HQ again when it has more room. */
 enum status link_write(struct node *node, const uint8_t id[ID_SIZE], struct write_op op,
                        const struct link_field *fields) MUST_CHECK;
 

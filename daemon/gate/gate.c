@@ -51,6 +51,7 @@ static enum status store(struct node *node, const struct write_op *op, const cha
     node->linked->ask_again |=
         op->remove &&
         mp_map_get(node->batch->scratch.old[TIER_FEDERATION], HQ_LINK_FIELD).size != 0;
+    node->linked->ask_again |= op->remove && node->linked->lacks_room;
     /* The other side's facts cannot spoil a plan. */
     if (policy_of(op)->link != LINK_SET)
         import_lock_note(node, op, result->id);

@@ -363,6 +363,31 @@ def test_returns_after_a_removal_or_an_erasure():
         becomes(de, former, status="active", expires="2099-12-31")
 
 
+def test_a_full_chapter_gets_its_applicants_later():
+    def refusals():
+        with open(lu.log) as log:
+            return log.read().count("event=application_refused")
+
+    def turn_away(name):
+        before, person = refusals(), sign_up(hq, name, "lu")
+        wait_until(lambda: refusals() > before, MENDED, "the chapter is full")
+        return person
+
+    with Federation() as f:
+        hq, lu = f.hq, f.join("lu")
+        hq.ctl("chapters", "edit", "lu", "--records-max", "5")
+        f.agree()
+        ids = [result["id"] for number in range(5)
+               if "error" not in (result := lu.add(name=f"Member {number}"))]
+        anna = turn_away("Anna")
+        lu.ctl("members", "remove", ids[0])
+        linked(lu, anna, status="pending")
+        bert = turn_away("Bert")
+        hq.ctl("chapters", "edit", "lu", "--records-max", "5000")
+        linked(lu, bert, status="pending")
+
+
 if __name__ == "__main__":
     main(test_transfers, test_dissolution, test_erasure_report, test_retention, test_undo,
-         test_restore_and_merge, test_returns_after_a_removal_or_an_erasure)
+         test_restore_and_merge, test_returns_after_a_removal_or_an_erasure,
+         test_a_full_chapter_gets_its_applicants_later)
