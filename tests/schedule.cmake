@@ -3,7 +3,8 @@
 # list holds patterns that match whole names of tests.  README.md explains the labels.
 
 # Long series and benchmarks, which only .ci/run --full and tests/run --full run.
-set(long_tests "e2e_.*bench" sim_large "sim_bugs.*" e2e_churn_test e2e_strangers_test_slow)
+set(long_tests "e2e_.*bench" sim_large "sim_bugs.*" e2e_churn_test e2e_strangers_test_slow
+    e2e_big_year_test_slow)
 
 # These never run with sanitizers.  The first group checks scripts and documents.  The others mostly
 # wait, measure the use of resources or check what is displayed.
@@ -11,7 +12,7 @@ set(unsanitized_tests style samples "unit_(checker|pages|reader)" ".*bench"
     "golden_(fields|languages|links|manpage|presets|service|version)_test"
     "e2e_(claims|commands|demo|explain|group|guides|idle|keys|moves|operator)_test.*"
     "e2e_(readme|terminal|tiers|trust|long_line|model|unreachable|upgrade)_test.*"
-    "e2e_(api_generated|api_recipes|container)_test.*"
+    "e2e_(api_generated|api_recipes|big_year|container)_test.*"
     "e2e_web_(actions|days|download|federation|frame|import|member)_test"
     "e2e_web_(problems|proxy|settings|signin|table|year)_test.*")
 
@@ -34,7 +35,8 @@ set(sanitized_only_tests "fuzz_(list|sheet)" store_transport_many
 set(heavy_tests sim_cases "store_(erase|jobs|search_index)")
 
 # These measure speed or overload the machine, so they run alone.
-set(serial_tests "e2e_(churn|hostile_peer|parents|size)_test" e2e_strangers_test_slow e2e_bench)
+set(serial_tests "e2e_(churn|hostile_peer|parents|size)_test" e2e_strangers_test_slow e2e_bench
+    e2e_big_year_test_slow)
 
 # The longest tests start first, so that none of them is left to run alone at the end.
 set(longest_tests store_power store_transport_line "e2e_(explain|epoch|import|operator)_test_slow"

@@ -22,6 +22,8 @@ chapterd_register_test(e2e_dry_run_bench "e2e;slow"
     ${CMAKE_BINARY_DIR}/bin --rows 300 --runs 1 --layouts standard windows-1252)
 chapterd_register_test(e2e_applications_bench "e2e;slow"
     /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/applications.py --people 1500 --chapters 2)
+chapterd_register_test(e2e_year_bench "e2e;slow"
+    /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/year.py --people 280 560)
 # This list has several pages.
 chapterd_register_test(e2e_voters_bench "e2e;slow"
     /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/voters.py --people 9000 --chapters 2 --runs 1)

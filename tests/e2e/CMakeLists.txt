@@ -16,6 +16,7 @@ set(quick_api_changes test_a_copy_stays_equal test_long_polling)
 set(quick_api_recipes test_curl_from_cron)
 set(quick_applications_edges test_undo test_erasure_report)
 set(quick_backup_download test_who_may_download test_the_reminder)
+set(quick_big_year test_a_backup_after_a_count_of_everyone)
 set(quick_clock test_a_chapter_that_starts_ahead_loses_nothing test_hq_a_month_ahead_opens_nothing)
 set(quick_days test_a_day_with_dues test_a_roll)
 set(quick_demo test_short_form test_a_daemon_is_killed)
@@ -86,6 +87,7 @@ endfunction()
 
 # These have 86 daemons, and their own timeouts add up to more than the usual limit.
 e2e_set(TIMEOUT 900 churn_test size_test)
+e2e_set(TIMEOUT 1800 big_year_test_slow)
 if(CMAKE_C_FLAGS MATCHES "sanitize")
     # Importing long lists with sanitizers takes minutes on a busy machine.
     e2e_set(TIMEOUT 1200 import_test_slow)
