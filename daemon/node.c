@@ -62,6 +62,7 @@
 #include "daemon/records/sweep.h"
 #include "daemon/records/today.h"
 #include "daemon/records/verify.h"
+#include "daemon/recovery/auto_backup.h"
 #include "daemon/recovery/downloads.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/last_backup.h"
@@ -277,7 +278,8 @@ static enum status open_parts(struct node *node)
     if ((status = load_node(node)) != OK || (status = mirror_mark_load(node)) != OK ||
         (status = origin_load(node)) != OK || (status = census_upgrade(node)) != OK ||
         (status = epoch_check_marker(node)) != OK || (status = found_roster(node)) != OK ||
-        (status = last_backup_load(node)) != OK || (status = last_contact_load(node)) != OK)
+        (status = last_backup_load(node)) != OK || (status = auto_backup_load(node)) != OK ||
+        (status = last_contact_load(node)) != OK)
         return status;
     if ((status = open_transport(node)) != OK)
         return status;
@@ -689,6 +691,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             applications_turn(node);
             files_turn(node);
             last_backup_turn(node);
+            auto_backup_turn(node);
             last_contact_turn(node, false);
             erase_plan(node);
             tiers_preset_turn(node);

@@ -82,6 +82,7 @@ static void write_node(FILE *stream, const json_t *node)
 static void write_backup(FILE *stream, const json_t *backup)
 {
     const json_t *away = json_object_get(backup, "away");
+    const json_t *failure = json_object_get(backup, "failure");
 
     if (backup == NULL) /* an older daemon */
         return;
@@ -91,6 +92,13 @@ static void write_backup(FILE *stream, const json_t *backup)
         gauge(stream, "backup_age_seconds",
               "Age of the last complete backup. Absent if there is none or its age is unknown.",
               json_count(backup, "age_seconds"));
+    if (failure != NULL) {
+        begin(stream, "backup_failing_seconds", "gauge",
+              "Time since automatic backups began to fail. Absent while they work.");
+        fputs("chapterd_backup_failing_seconds{cause=", stream);
+        write_value(stream, json_text(failure, "cause"));
+        fprintf(stream, "} %lld\n", json_count(failure, "age_seconds"));
+    }
     if (away != NULL)
         gauge(stream, "backup_away_due",
               "1 if this node needs a new backup away from its disk, 0 if not.",

@@ -137,6 +137,7 @@ enum status backup_series_write(struct backup_series *series, struct store *stor
         return status_of_errno(errno);
     const uint64_t last_s = find_before(series, directory, series->time_s + AHEAD_MAX_S);
 
+    series->was_empty = last_s == 0;
     if (last_s >= series->time_s)
         series->time_s = last_s + 1;
     (void)snprintf(fresh, sizeof fresh, "%s/%snew", series->directory, series->prefix);

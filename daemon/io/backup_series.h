@@ -24,7 +24,8 @@ struct backup_series {
     /* Set by backup_series_write(). */
     uint64_t kept_s[2 * (BACKUP_SERIES_KEPT + BACKUP_SERIES_KEPT_AT_HQ)];
     size_t kept_count;
-    bool rotated; /* all other files are gone */
+    bool was_empty; /* the directory could be read, and had no file of the series */
+    bool rotated;   /* all other files are gone */
 };
 
 /* Set the prefix, which tells this node's files from those of others in the same directory. */

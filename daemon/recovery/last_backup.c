@@ -75,6 +75,8 @@ enum status last_backup_note_restore(const char *dir, int backup_fd, uint64_t ti
     if ((status = store_open(dir, STORE_SIZE_DEFAULT, &store)) != OK ||
         (status = store_begin_write(store, &txn)) != OK ||
         (status = demote_web_origin(&txn)) != OK ||
+        /* Those failures belong to another time, and often to another machine. */
+        (status = store_delete_meta(&txn, META_AUTO_BACKUP)) != OK ||
         (status = store_put_meta_uint(&txn, META_RESTORED, time_s)) != OK ||
         (status = store_put_meta_uint(&txn, META_RESTORED_FROM,
                                       disks_place_of(backup_fd, dir))) != OK)

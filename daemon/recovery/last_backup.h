@@ -20,7 +20,6 @@ struct last_backup {
     struct backup_record any;
     struct backup_record away;     /* downloaded, or written to another disk */
     struct backup_record attended; /* away, or asked for by someone who may have copied it */
-    enum status timer_status;      /* of the last automatic backup since the daemon started */
 };
 
 /* Describe a backup of the state that `txn` sees. */

@@ -76,6 +76,18 @@ static void place_file(struct backup_job *job)
         job->status = status_of_errno(errno);
 }
 
+static void find_fault(struct backup_job *job)
+{
+    const struct backup_series *series = &job->series;
+    char copy[BACKUP_PATH_SIZE];
+    const char *directory = dirname(memcpy(copy, job->path, sizeof copy));
+
+    if (series->creates_directory && access(directory, F_OK) != 0)
+        directory = job->dir;
+    job->fault =
+        backup_fault_find(job->status, directory, job->has_earlier && series->was_empty);
+}
+
 static void *write_backup(void *context)
 {
     struct backup_job *job = context;
@@ -91,6 +103,8 @@ static void *write_backup(void *context)
             backup_write(job->store, job->identity, &job->header, job->path, &job->size);
     if (job->status == OK && (!job->in_series || backup_series_path(&job->series, job->path)))
         place_file(job);
+    if (job->status != OK)
+        find_fault(job);
     atomic_store(&job->done, true);
     return NULL;
 }

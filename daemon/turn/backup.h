@@ -10,6 +10,7 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
+#include "daemon/io/backup_fault.h"
 #include "daemon/io/backup_series.h"
 #include "daemon/io/disks.h"
 
@@ -35,6 +36,7 @@ struct backup_job {
     struct backup_header header;
     char path[BACKUP_PATH_SIZE];
     bool in_series;   /* the daemon has chosen the path */
+    bool has_earlier; /* the daemon has written to the series' directory before */
     bool is_download; /* the file is deleted at once, and stays open as `fd` */
     int fd;
     const char *dir;     /* of the node */
@@ -46,6 +48,7 @@ struct backup_job {
     int64_t began_ms; /* by clock_boot_ms() */
     uint64_t size;
     enum status status;
+    struct backup_fault fault; /* if the status is not OK */
     atomic_bool done;
 };
 

@@ -68,6 +68,7 @@
 #define META_LAST_BACKUP "last_backup"     /* before version 0.6.0: recovery/last_backup.c */
 #define META_ATTENDED "attended_backup"    /* recovery/last_backup.c */
 #define META_LAST_BACKUPS "last_backups"   /* recovery/last_backup.c */
+#define META_AUTO_BACKUP "auto_backup"     /* recovery/auto_backup.c */
 #define META_RESTORED_FROM "restored_from" /* enum backup_place of a restored backup */
 #define META_RESTORED "restored" /* time of a restored backup, until it is the last backup */
 

@@ -21,7 +21,8 @@
     X(tag_example) X(days) X(enrolment) X(grants) X(recovery) X(retained_offers) X(transfers)  \
     X(dissolution) X(follow_up) X(remind) X(hq_links) X(answers) X(routing) X(intake)          \
     X(endings) X(applications) X(new_backup) X(compaction) X(confirmations) X(daily) X(audit)  \
-    X(server) X(search_index) X(history_index) X(surveys) X(voters) X(outgoing_indexes)
+    X(server) X(search_index) X(history_index) X(surveys) X(voters) X(outgoing_indexes)       \
+    X(auto_backup)
 /* clang-format on */
 
 #define NODE_POINTER(name) struct name *name; /* NOLINT(bugprone-macro-parentheses) */

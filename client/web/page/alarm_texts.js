@@ -2,7 +2,7 @@
 /* alarm_texts.js - Word the daemon's alarms and notices (daemon/control/diagnosis/alarm_code.h).
  *
  * Each text says what happened, whether data is safe, and who should do what.  A text can be a
- * function of the alarm's count.  The most important alarm comes first. */
+ * function of the alarm's count, date and cause.  The most important alarm comes first. */
 import { _, n_ } from "./language.js";
 
 /* Changes cannot be saved here. */
@@ -56,6 +56,23 @@ const urgent = {
                                     "{count} memberships have expired. They are still counted as active until you confirm.", count),
 };
 
+/* Why an automatic backup failed (daemon/io/backup_fault.h). */
+const backupCauses = {
+    "missing": _("The backup disk is not connected, or its folder is missing."),
+    "unmounted": _("The backup disk does not seem to be connected."),
+    "full": _("The backup disk is full."),
+    "read-only": _("The backup disk is read-only."),
+    "permission": _("The permission to write to the backup folder is missing."),
+    "sandbox": _("A security setting blocks the backup folder."),
+    "disk-error": _("A disk reports an error."),
+    "long-path": _("The name of the backup folder is too long."),
+    "damaged": _("The database is damaged."),
+    "memory": _("This computer is short of memory."),
+    "busy": _("Another backup was still running."),
+    "interrupted": _("The membership service stopped during the backup."),
+    "not-started": _("The task that starts the backups is not working."),
+};
+
 /* Somebody should look at these.  They are shown on the status page only. */
 const reminders = {
     "recovery-waits": _("The recovery cannot continue yet. If this lasts, tell your administrator."),
@@ -90,7 +107,10 @@ const reminders = {
     "live-copy": _("This installation was copied while it was running, so phone numbers and notes may be wrong or missing. Check them, and make a backup."),
     "backup-stuck": _("A backup has been running for over an hour, and erasures are waiting for it. Ask your administrator to check the backup disk."),
     "backup-due": _("A backup is due. Some of your data exists only on this computer."),
-    "backup-failed": _("The last automatic backup failed. Ask your administrator to check the backup disk."),
+    "backup-failed": (count, day, cause) => [
+        day ? _("Automatic backups have been failing since {date}.") : _("The last automatic backup failed."),
+        backupCauses[cause], _("Tell your administrator."),
+    ].filter(Boolean).join(" "),
     "backup-not-away": _("No current backup is known to be outside this computer. Download a backup, unless your administrator copies the backups elsewhere."),
     "roll-unsaved": _("The voter roll of {date} exists only on this computer."),
     "approval-waiting": (count) => n_("{count} chapter is waiting for your approval to join.",

@@ -38,10 +38,17 @@ function drawLink(code) {
 
 const drawMemberLink = (id) => id !== undefined && [" ", el("a", { href: `#/member/${id}` }, _("Show member"))];
 
-function sayAlarm(text, { code, values: { chapter, name, count = 0, date: day } = {} }) {
+function sayAlarm(text, { code, values: { cause, chapter, name, count = 0, date: day } = {} }) {
     const shown = code?.startsWith("term-") ? officerTitle(name) : name || chapter;
 
-    return fill(typeof text === "function" ? text(count, day) : text, { name: shown, count: number(count), date: date(day) });
+    return fill(typeof text === "function" ? text(count, day, cause) : text, { name: shown, count: number(count), date: date(day) });
+}
+
+/* A failed backup has a date once the failures have lasted, and then belongs in the banner. */
+function about({ code, values }) {
+    const row = alarmTexts.get(code) ?? unknownAlarm;
+
+    return code === "backup-failed" && values?.date ? { ...row, kind: "urgent" } : row;
 }
 
 /* Group alarms by code, the most important first, as {code, kind, tone, lines, details}.
@@ -49,7 +56,6 @@ function sayAlarm(text, { code, values: { chapter, name, count = 0, date: day } 
  * A lost connection is often only the effect of another problem, and "your changes are saved" can
  * contradict that problem.  Such an alarm adds nothing but its technical details to the root cause. */
 export function problemsOf(alarms) {
-    const about = ({ code }) => alarmTexts.get(code) ?? unknownAlarm;
     const problems = [];
 
     for (const alarm of [...alarms].sort((a, b) => about(a).rank - about(b).rank)) {

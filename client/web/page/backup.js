@@ -2,7 +2,7 @@
 /* backup.js - Show the last backup, make a new one, and offer a copy to keep elsewhere. */
 import { el, fill, replace } from "./dom.js";
 import { _, language, ago, time } from "./language.js";
-import { action, say, trouble } from "./message.js";
+import { action, say, technicalDetails, trouble } from "./message.js";
 import { guideLink, mark, save } from "./pieces.js";
 import { completed } from "./problem.js";
 import { ask, downloadBackup } from "./server.js";
@@ -17,6 +17,7 @@ const reasons = {
     undated: _("The date was wrong when the last backup was made, or is wrong today."),
     copy: _("Automatic backups on this computer are not enough."),
     roll: _("The newest voter roll is not in any backup."),
+    failing: _("The automatic backups are failing."),
 };
 
 /* Why a backup has failed, by the daemon's codes. */
@@ -32,7 +33,7 @@ function drawFailure(error, directory) {
 
     return text === undefined ? trouble(error) : el("div", { class: "trouble", role: "alert" },
         el("p", {}, el("strong", {}, _("No backup was made. Your members and earlier backups are unchanged."))),
-        el("p", {}, fill(text, { directory })));
+        el("p", {}, fill(text, { directory })), technicalDetails(error.details ?? []));
 }
 
 function drawAge({ time: made, age_seconds: age }) {

@@ -52,6 +52,7 @@ void alarm_add(struct listing *list, struct alarm_code code, const char *remedy,
     mp_write_key_text(writer, "text", text);
     mp_write_text(writer, "values");
     const size_t values = mp_map_begin(writer);
+    write_if_set(writer, "cause", code.cause);
     write_if_set(writer, "chapter", code.chapter);
     if (code.count != 0)
         mp_write_key_uint(writer, "count", code.count);

@@ -11,6 +11,7 @@
 /* A member that does not apply is NULL or 0. */
 struct alarm_code {
     const char *code;
+    const char *cause; /* a stable word */
     const char *chapter;
     const char *name;   /* of that chapter, or of a database or a seat */
     const char *date;   /* YYYY-MM-DD */

@@ -8,6 +8,7 @@
 #include "daemon/erasure/files.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/today.h"
+#include "daemon/recovery/auto_backup.h"
 #include "daemon/recovery/last_backup.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/jobs.h"
@@ -24,6 +25,8 @@
 #define OLD_S (35ull * DATE_SECONDS)  /* a monthly backup may be a few days late */
 #define AHEAD_S 3600                  /* a clock may be corrected by this much */
 #define STUCK_MS 3600000
+#define BACKUPS_REMEDY                                                                         \
+    "chapterctl backup FILE   (then copy the file to another machine or disk)"
 #define COPIED_REMEDY                                                                          \
     " If your own job copies the backups away, set backups_copied = yes in chapterd.conf, "    \
     "and apply it with config reload."
@@ -37,7 +40,8 @@ enum reason {
     DUE_CHAPTERS,
     DUE_OLD,
     DUE_COPY,
-    DUE_ROLL
+    DUE_ROLL,
+    DUE_FAILING
 };
 
 static const char *const reason_words[] = {
@@ -50,6 +54,7 @@ static const char *const reason_words[] = {
     [DUE_OLD] = "old",
     [DUE_COPY] = "copy",
     [DUE_ROLL] = "roll",
+    [DUE_FAILING] = "failing",
 };
 
 static const struct {
@@ -151,10 +156,10 @@ static struct verdict judge(struct node *node, const struct backup_record *recor
     return verdict;
 }
 
-/* losses.c has the notice about a roll. */
+/* A roll (losses.c) and failing backups have their own alarms. */
 static bool is_urgent(enum reason reason)
 {
-    return reason != NOT_DUE && reason != DUE_ROLL;
+    return reason != NOT_DUE && reason != DUE_ROLL && reason != DUE_FAILING;
 }
 
 /* A timer's file on HQ's own disk must not end the alarm, because it is lost with that disk. */
@@ -166,6 +171,8 @@ static struct verdict judge_last(struct node *node)
     if (holds_federation(node) && node->last_backup->any.exists && !is_urgent(verdict.reason) &&
         is_urgent(attended))
         verdict.reason = DUE_COPY;
+    if (!is_urgent(verdict.reason) && auto_backup_keeps_failing(node))
+        verdict.reason = DUE_FAILING;
     return verdict;
 }
 
@@ -227,14 +234,57 @@ static bool needs_copy(struct node *node)
            judge(node, &node->last_backup->away).reason != NOT_DUE;
 }
 
-bool backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE])
+static const char *failure_date(const struct node *node, char out[DATE_TEXT_SIZE])
+{
+    return date_format((int32_t)(node->auto_backup->since_s / DATE_SECONDS), out);
+}
+
+static void describe_failure(struct node *node, char out_text[BACKUPS_TEXT_SIZE],
+                             char out_remedy[BACKUPS_TEXT_SIZE])
+{
+    const struct backup_fault *fault = &node->auto_backup->fault;
+    char buffer[BACKUP_FAULT_TEXT_SIZE], date[DATE_TEXT_SIZE];
+    const char *cause = backup_fault_text(fault, buffer);
+
+    if (auto_backup_keeps_failing(node))
+        (void)snprintf(out_text, BACKUPS_TEXT_SIZE,
+                       "automatic backups have been failing since %s: %s",
+                       failure_date(node, date), cause);
+    else
+        (void)snprintf(out_text, BACKUPS_TEXT_SIZE, "the last automatic backup failed: %s",
+                       cause);
+    (void)snprintf(out_remedy, BACKUPS_TEXT_SIZE, "%s. Then run chapterctl backup --due",
+                   backup_fault_remedy(fault));
+}
+
+void backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE],
+                      char out_remedy[BACKUPS_TEXT_SIZE])
 {
     const struct verdict verdict = judge_last(node);
 
+    if (auto_backup_keeps_failing(node)) {
+        describe_failure(node, out_text, out_remedy);
+        text_add(out_text, BACKUPS_TEXT_SIZE, ".");
+        return;
+    }
     describe(node, &verdict, out_text);
     if (needs_copy(node))
         text_add(out_text, BACKUPS_TEXT_SIZE, " Keep a copy somewhere else.");
-    return verdict.reason != NOT_DUE;
+    (void)snprintf(out_remedy, BACKUPS_TEXT_SIZE, "%s",
+                   verdict.reason != NOT_DUE ? BACKUPS_REMEDY : "");
+}
+
+static void write_failure(struct node *node, struct mp_writer *writer)
+{
+    const struct auto_backup *state = node->auto_backup;
+    const uint64_t now_s = today_stamp_s(node);
+
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_uint(writer, "age_seconds",
+                      now_s > state->since_s ? now_s - state->since_s : 0);
+    mp_write_key_text(writer, "cause", backup_fault_word(&state->fault));
+    value_write_key_time(writer, "since", state->since_s);
+    mp_map_end(writer, map);
 }
 
 static void write_verdict(struct node *node, const struct backup_record *record,
@@ -250,6 +300,10 @@ static void write_verdict(struct node *node, const struct backup_record *record,
         write_verdict(node, &node->last_backup->away, writer);
     }
     mp_write_key_bool(writer, "due", verdict.reason != NOT_DUE);
+    if (record == &node->last_backup->any && auto_backup_has_failed(node)) {
+        mp_write_text(writer, "failure");
+        write_failure(node, writer);
+    }
     value_write_key_text(writer, "place",
                          slice_of_text(verdict.exists ? places[verdict.place].name : ""));
     value_write_key_text(writer, "reason", slice_of_text(reason_words[verdict.reason]));
@@ -280,8 +334,22 @@ static void add_due(struct node *node, bool is_alarm, struct listing *list)
               "%s", text);
 }
 
+static void add_failed(struct node *node, bool is_alarm, struct listing *list)
+{
+    char text[BACKUPS_TEXT_SIZE], remedy[BACKUPS_TEXT_SIZE], date[DATE_TEXT_SIZE];
+
+    if (!auto_backup_has_failed(node) || is_alarm != auto_backup_keeps_failing(node))
+        return;
+    describe_failure(node, text, remedy);
+    alarm_add(list,
+              ALARM("backup-failed", .cause = backup_fault_word(&node->auto_backup->fault),
+                    .date = is_alarm ? failure_date(node, date) : NULL, .mild = !is_alarm),
+              remedy, "%s", text);
+}
+
 void backups_add_alarms(struct node *node, struct listing *alarms)
 {
+    add_failed(node, true, alarms);
     add_due(node, true, alarms);
     if (!backup_runs(node) || clock_boot_ms() - node->jobs->backup->began_ms < STUCK_MS)
         return;
@@ -294,11 +362,7 @@ void backups_add_alarms(struct node *node, struct listing *alarms)
 void backups_add_notices(struct node *node, struct listing *notices)
 {
     add_due(node, false, notices);
-    if (node->last_backup->timer_status != OK)
-        alarm_add(notices, ALARM("backup-failed"),
-                  "check the backup disk and its free space, then run chapterctl backup --due",
-                  "the last automatic backup failed: %s",
-                  status_text(node->last_backup->timer_status));
+    add_failed(node, false, notices);
     if (needs_copy(node))
         alarm_add(notices, ALARM("backup-not-away"),
                   "download a backup under Settings in the web UI, or write one to another "

@@ -195,13 +195,13 @@ static void look_room(struct diagnosis *diagnosis)
 
 static void look_backup(struct diagnosis *diagnosis)
 {
-    char text[BACKUPS_TEXT_SIZE];
-    const bool due = backups_describe(diagnosis->node, text);
+    char text[BACKUPS_TEXT_SIZE], remedy[BACKUPS_TEXT_SIZE];
     struct store_txn *txn = turn_read(diagnosis->node);
     char key[AGE_RECIPIENT_SIZE];
     const bool plain = txn != NULL && backup_key_read(txn, key) == OK && key[0] == '\0';
 
-    tell(diagnosis, "backup", due ? BACKUPS_REMEDY : "", "%s%s", text,
+    backups_describe(diagnosis->node, text, remedy);
+    tell(diagnosis, "backup", remedy, "%s%s", text,
          plain ? " Backups are not encrypted until you run chapterctl keys backup." : "");
 }
 

@@ -10,6 +10,7 @@
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/records/today.h"
+#include "daemon/recovery/auto_backup.h"
 #include "daemon/recovery/downloads.h"
 #include "daemon/recovery/last_backup.h"
 #include "daemon/trust/signing.h"
@@ -33,8 +34,11 @@
 #define HOUR_S 3600
 #define ROOM_SPARE ((uint64_t)32 * 1024 * 1024)
 
+static const struct backup_fault busy = { .cause = BACKUP_BUSY, .status = REFUSED };
+
 /* Check whether the series lacks a file of this period, with the present keys and no erased
- * people.  A recovering node waits, because its earlier backups may hold more than it does. */
+ * people.  A recovering node waits, because its earlier backups may hold more than it does.
+ * After a failure, only another attempt can show that the cause is gone. */
 static bool is_due(const struct node *node, struct store_txn *txn, const struct backup_job *job)
 {
     const struct backup_facts *last = &node->last_backup->any.facts;
@@ -45,6 +49,8 @@ static bool is_due(const struct node *node, struct store_txn *txn, const struct 
 
     if (node->signing->recovering)
         return false;
+    if (auto_backup_has_failed(node))
+        return true;
     while (files_next_backup(txn, key, &listed) == OK)
         if (backup_series_has(&job->series, listed.path, &time_s) &&
             time_s > job->series.outdated_s &&
@@ -52,6 +58,34 @@ static bool is_due(const struct node *node, struct store_txn *txn, const struct 
             return memcmp(last->sign_key, job->facts.sign_key, KEY_SIZE) != 0 ||
                    strcmp(last->key, job->facts.key) != 0;
     return true;
+}
+
+static bool has_earlier(struct store_txn *txn, const struct backup_series *series)
+{
+    char key[META_NAME_SIZE] = "";
+    struct made_backup listed;
+    uint64_t time_s;
+
+    while (files_next_backup(txn, key, &listed) == OK)
+        if (backup_series_has(series, listed.path, &time_s))
+            return true;
+    return false;
+}
+
+/* Record a failure if the backup is an automatic one.  Returns the fault's status. */
+static enum status note_fault(struct request *request, struct backup_fault fault)
+{
+    if (ARGUMENT(request, if_due)->flag)
+        auto_backup_note_failure(request->node, &fault);
+    return fault.status;
+}
+
+static enum status fail(struct request *request, struct backup_fault fault)
+{
+    char text[BACKUP_FAULT_TEXT_SIZE];
+
+    return request_error(request, note_fault(request, fault), backup_fault_remedy(&fault),
+                         "no backup was made: %s", backup_fault_text(&fault, text));
 }
 
 /* The job encrypts to the key in its facts, so no later change can make a download plain. */
@@ -81,10 +115,6 @@ static enum status choose_path(struct request *request, struct store_txn *txn,
     const struct node *node = request->node;
     struct backup_series *series = &job->series;
 
-    if (job->facts.unattended &&
-        (ARGUMENT(request, download)->flag || ARGUMENT(request, file)->given))
-        return request_error(request, USAGE, "omit either the file or --due",
-                             "the daemon chooses the file of an automatic backup");
     if (ARGUMENT(request, download)->flag)
         return prepare_download(request, job);
     if (ARGUMENT(request, file)->given) {
@@ -97,13 +127,33 @@ static enum status choose_path(struct request *request, struct store_txn *txn,
     }
     job->in_series = true;
     if (!backup_find_series(node, series) || !backup_series_path(series, job->path))
-        return request_error(request, TOO_LARGE, "set backup_dir to a shorter path",
-                             "the path of the backup directory is too long");
+        return fail(request, backup_fault_of(TOO_LARGE));
+    job->has_earlier = has_earlier(txn, series);
     series->outdated_s = files_outdated_backup(node, txn, series);
     if (!node->signing->recovering)
         series->newest = node->self->is_hq ? BACKUP_SERIES_KEPT_AT_HQ : BACKUP_SERIES_KEPT;
     if (job->facts.unattended) /* leave room for edits, and for the compaction of an erasure */
         series->room_bytes = 2 * store_used_bytes(node->turn->store) + ROOM_SPARE;
+    return OK;
+}
+
+/* Check that the request is valid, and that no other backup is in its way. */
+static enum status admit(struct request *request)
+{
+    struct node *node = request->node;
+
+    if (ARGUMENT(request, if_due)->flag) {
+        if (ARGUMENT(request, download)->flag || ARGUMENT(request, file)->given)
+            return request_error(request, USAGE, "omit either the file or --due",
+                                 "the daemon chooses the file of an automatic backup");
+        auto_backup_note_request(node);
+    }
+    /* An existing job belongs to another client, or to a request whose turn failed. */
+    if (backup_runs(node))
+        return request_refuse(request, REFUSAL("backup-running"), note_fault(request, busy),
+                              "try again when it has finished",
+                              "another backup is in progress");
+    backup_end(node);
     return OK;
 }
 
@@ -117,12 +167,11 @@ static enum status begin(struct request *request)
     enum status status;
 
     if ((status = request_read(request, &txn)) != OK)
-        return status;
+        return note_fault(request, backup_fault_of(status));
     if ((status = last_backup_describe(node, txn, today_stamp_s(node), &facts)) != OK)
-        return request_store_error(request, status);
+        return request_store_error(request, note_fault(request, backup_fault_of(status)));
     if ((job = calloc(1, sizeof *job)) == NULL)
-        return request_error(request, NO_MEMORY, "try again later",
-                             "the daemon is out of memory");
+        return fail(request, backup_fault_of(NO_MEMORY));
     job->asker = request;
     job->facts = facts;
     job->facts.unattended = ARGUMENT(request, if_due)->flag;
@@ -133,26 +182,12 @@ static enum status begin(struct request *request)
         return status;
     }
     if ((status = backup_begin(node, job)) == NO_MEMORY)
-        return request_error(request, NO_MEMORY, "try again later",
-                             "the daemon could not start a thread for the backup");
+        return fail(request, backup_fault_of(NO_MEMORY));
+    if (status == OK && ARGUMENT(request, if_due)->flag)
+        auto_backup_note_begun(node);
     request->job_asked = status == OK;
     request->due_ms = turn_now(node) + (status == OK ? POLL_MS : 0);
     return AGAIN;
-}
-
-static enum status refuse(struct request *request, enum status status)
-{
-    if (status == EXISTS)
-        return request_error(request, EXISTS, "choose another file name",
-                             "that file already exists, and a backup never overwrites a file");
-    if (status == NO_SPACE)
-        return request_error(request, NO_SPACE, "free some disk space, or choose another disk",
-                             "there is not enough disk space for the backup");
-    return request_error(request, status,
-                         "choose a directory that the daemon's user can write to and that the "
-                         "settings backup_dir and sandbox allow. If its disk was mounted after "
-                         "the daemon started, restart the daemon",
-                         "the daemon cannot write the backup file: %s", status_text(status));
 }
 
 static void count_backup(struct node *node, const struct backup_facts *facts, int32_t roll)
@@ -169,10 +204,12 @@ static enum status finish(struct request *request, struct backup_job *job)
 {
     struct node *node = request->node;
     const enum status status = job->status;
+    const struct backup_fault fault = job->fault;
+    const bool name_is_taken = status == EXISTS && !job->in_series;
 
-    if (job->in_series && (status == OK || ARGUMENT(request, if_due)->flag))
-        node->last_backup->timer_status = status;
     if (status == OK) {
+        if (job->in_series)
+            auto_backup_note_success(node, !ARGUMENT(request, if_due)->flag);
         log_event(LOG_NOTICE, "event=backup_written bytes=%llu", (unsigned long long)job->size);
         if (job->is_download)
             downloads_add(node, request->link, job);
@@ -188,7 +225,10 @@ static enum status finish(struct request *request, struct backup_job *job)
         request->backup_encrypted = job->facts.key[0] != '\0';
     }
     backup_end(node);
-    return status == OK ? OK : refuse(request, status);
+    if (name_is_taken)
+        return request_error(request, EXISTS, "choose another file name",
+                             "that file already exists, and a backup never overwrites a file");
+    return status == OK ? OK : fail(request, fault);
 }
 
 /* Rebuild the path, because the job is gone if the request runs again after a failed turn. */
@@ -220,17 +260,12 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     if (!request_is_parked(request))
         return AGAIN;
     if (!request->job_asked) {
-        /* An existing job belongs to another client, or to a request whose turn failed. */
-        if (backup_runs(node))
-            return request_refuse(request, REFUSAL("backup-running"), REFUSED,
-                                  "try again when it has finished",
-                                  "another backup is in progress");
-        backup_end(node);
-        if ((status = begin(request)) != OK)
+        if ((status = admit(request)) != OK || (status = begin(request)) != OK)
             return status;
     } else if (request->backup_bytes == 0) {
         if (job == NULL || job->asker != request)
-            return request_error(request, REFUSED, "try again", "the backup was canceled");
+            return request_error(request, note_fault(request, busy), "try again",
+                                 "the backup was canceled");
         if (backup_runs(node)) {
             request->due_ms = turn_now(node) + POLL_MS;
             return AGAIN;
