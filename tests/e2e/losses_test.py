@@ -62,6 +62,9 @@ def test_a_lost_roll():
         restore(fr, before)
         recovers(fr)
         wait_until(lambda: told(fr, "roll of %s is lost" % ELECTION), MENDED, "the alarm")
+        check("chapterctl roll export %s --all" % ELECTION in str(fr.status()["alarms"]) and
+              [x["name"] for x in f.hq.json("roll", "export", ELECTION, "--all")] == ["Ann"],
+              "the alarm names HQ's list, which has the voters")
         check(f.hq.json("roll", "quorum", ELECTION, "50")["roll_in_doubt"] == ["fr"], "doubt")
         text = " ".join(f.hq.ctl("roll", "quorum", ELECTION, "50")[1].split())
         check("fr may have lost its voter roll" in text, text)

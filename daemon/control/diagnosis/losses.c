@@ -22,6 +22,8 @@
 #include "proto/members/governance.h"
 #include "proto/record.h"
 
+#include <stdio.h>
+
 /* --- the restore -------------------------------------------------------------------------- */
 
 /* The members whose tier hq no chapter could confirm. */
@@ -152,17 +154,21 @@ static void add_lost_rolls(struct node *node, bool is_alarm, struct listing *lis
     const struct calendar *calendar = calendar_of(node);
 
     for (size_t i = 0; i < calendar->count; i++) {
-        char date[DATE_TEXT_SIZE];
+        char date[DATE_TEXT_SIZE], remedy[256];
 
         if (roll_custody_of(node, &calendar->list[i]) != ROLL_LOST)
             continue;
-        alarm_add(list, ALARM("roll-lost", .date = date, .mild = !is_alarm),
-                  "restore a backup that was made after the count, if you have one. Otherwise "
-                  "tell the organizers of the election.",
-                  "the voter roll of %s is lost. No other node has a copy, so this node cannot "
-                  "list the voters or make proofs for them. The signed count and the proofs "
-                  "that were already handed out remain valid.",
-                  date_format(calendar->list[i].date, date));
+        (void)snprintf(
+            remedy, sizeof remedy,
+            "restore a backup that was made after the count, if you have one. "
+            "Otherwise tell the organizers of the election. HQ can still list the "
+            "voters whose names and end dates it sees: chapterctl roll export %s --all",
+            date_format(calendar->list[i].date, date));
+        alarm_add(list, ALARM("roll-lost", .date = date, .mild = !is_alarm), remedy,
+                  "the voter roll of %s is lost, so this node cannot export it or make proofs "
+                  "for its voters. The signed count and the proofs that were already handed "
+                  "out remain valid.",
+                  date);
     }
 }
 
