@@ -310,8 +310,36 @@ def test_recovery_guide():
         f.in_sync()
         wait_for_state(f.hq, "ok")
 
+        replace_a_secretary(f, page)
         page.run("keys rotate")
         f.in_sync()
+
+
+def replace_a_secretary(f, page):
+    fr = f.nodes["fr"]
+    page.run_until("chapters rekey")
+    zoe = next(x["id"] for x in fr.json("export") if x["name"] == "Zoé Durand")
+    fr.ctl("members", "edit", zoe, "email=newer@example.org")
+    f.in_sync()
+    before = {x["id"]: (x["email"], x["city"]) for x in fr.json("export")}
+    old_key = fr.json("keys", "show")["backup_key"]
+    fr.stop()
+    shutil.rmtree(fr.dir)
+    os.rename(f.path("backup-key.txt"), f.path("paper.txt"))
+
+    page.run("chapterd join")
+    fr.start().wait_roster()
+    f.in_sync()
+    wait_for_state(fr, "ok")
+    check(old_key and fr.json("keys", "show")["backup_key"] == old_key, "the old key comes back")
+    page.run("fr-new.backup")
+    check({x["id"]: (x["email"], x.get("city")) for x in fr.json("export")} == before,
+          "the import brings back the cities, and keeps the newer address")
+    for key, code in (("paper.txt", 1), ("backup-key.txt", 0)):
+        restored = f.daemon("restore", f.path("fr-new.backup"), "--dir", f.path("trial"),
+                            "--identity", f.path(key), check=False)
+        check(restored[0] == code, "only the new key opens the backup: %s" % (restored,))
+    f.in_sync()
 
 
 def test_bold_words_are_labels_of_the_web_ui():
