@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* auto_backup.h - Remember since when automatic backups have been failing, and why.
  *
- * The backup command reports each attempt here, and node_turn() stores the record.  Two failures
- * cannot report themselves.  A daemon that dies during a backup finds the stored attempt at its
- * next start.  A timer or a client that fails before it reaches the daemon is noticed by its
- * silence.  control/diagnosis/backups.h raises the alarm. */
+ * The backup command reports each attempt here, and node_turn() stores the record.  Two
+ * failures cannot report themselves.  A daemon that dies during a backup finds the stored
+ * attempt at its next start.  A timer or a client that fails before it reaches the daemon is
+ * noticed by its silence.  control/diagnosis/backups.h raises the alarm. */
 #ifndef CHAPTERD_RECOVERY_AUTO_BACKUP_H
 #define CHAPTERD_RECOVERY_AUTO_BACKUP_H
 

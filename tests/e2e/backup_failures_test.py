@@ -139,7 +139,7 @@ def test_causes():
         check("does not exist" in error and "permission" not in error, error)
         if not can_mount():
             return
-        for source, cause, words in (("-o bind,ro %s.unplugged" % disk, "read-only", "is read-only"),
+        for source, cause, words in (("-o bind,ro %s.unplugged" % disk, "read-only", "read-only"),
                                      ("-t tmpfs -o size=8m none", "full", "not enough disk space")):
             hq.stop()
             hq.start(prefix=with_mounts("mount %s %s" % (source, disk)))

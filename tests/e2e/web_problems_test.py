@@ -6,7 +6,9 @@ import glob
 import os
 import re
 
+from backup_failures_test import use_disk
 from browser import browser_of, run
+from dated import Dated
 from federation import HEARD, Federation, check, wait_until
 from list_server import ListServer, alarms, runs, stops
 from page_server import page_of
@@ -283,6 +285,20 @@ def test_a_finding_leads_to_its_member():
             browser.sees("h1", "Ana Twice")
 
 
+def test_failing_backups():
+    with Dated(begins="2031-06-02 12:00") as f:
+        os.rmdir(use_disk(f.hq, []))
+        f.hq.ctl("backup", "--due", check=False)
+        f.pass_to("2031-06-05 12:00")
+        f.hq.ctl("backup", "--due", check=False)
+        with browser_of(f.hq) as browser:
+            browser.speak("en")
+            browser.sees("#banner", "failing since Jun 2, 2031. The backup disk is not connected")
+    causes = set(re.findall(r'\] = \{ "([a-z-]+)"', read("daemon/io/backup_fault.c")))
+    known = re.findall(r'"([a-z-]+)": _\(', read("client/web/page/alarm_texts.js"))
+    check(causes - set(known) == {"other"}, "a cause of failed backups has no text")
+
+
 if __name__ == "__main__":
     run(test_every_code_has_a_text, test_refusals_have_causes, test_problems_in_french,
-        test_a_stopped_source, test_a_finding_leads_to_its_member)
+        test_a_stopped_source, test_a_finding_leads_to_its_member, test_failing_backups)
