@@ -31,8 +31,8 @@ static const struct {
                             "directory" },
     [BACKUP_SANDBOX] = { "sandbox", "the daemon's sandbox does not allow writing to ", "",
                          "choose a directory that the settings backup_dir and sandbox allow. "
-                         "If "
-                         "its disk was mounted after the daemon started, restart the daemon" },
+                         "If its disk was mounted after the daemon started, restart the "
+                         "daemon" },
     [BACKUP_DISK_ERROR] = { "disk-error", "an input/output error occurred while writing to ",
                             "", "check the disk or network share, and its connection (dmesg)" },
     [BACKUP_LONG_PATH] = { "long-path", "the path of the backup is too long", NULL,
@@ -46,9 +46,6 @@ static const struct {
                       "wait until that backup has finished" },
     [BACKUP_INTERRUPTED] = { "interrupted", "the daemon stopped while it wrote the backup",
                              NULL, "look in the daemon's log and in dmesg for the reason" },
-    [BACKUP_NOT_STARTED] = { "not-started",
-                             "the timer did not run, or its command did not reach the daemon",
-                             NULL, "check the timer or cron job and its log" },
 };
 
 static enum backup_cause cause_of(enum status status)

@@ -28,7 +28,6 @@ enum backup_cause {
     BACKUP_MEMORY,
     BACKUP_BUSY,
     BACKUP_INTERRUPTED,
-    BACKUP_NOT_STARTED,
     BACKUP_CAUSE_COUNT
 };
 

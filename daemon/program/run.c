@@ -426,7 +426,6 @@ static int run_node(struct run *run)
                                   .setting = setting_in_force,
                                   .would_start = would_start,
                                   .backups_copied = &run->settings.backups_copied,
-                                  .backup_timer = service_backup_timer,
                                   .log_size = run->settings.redo_log ? STORE_REDO_SIZE : 0,
                                   .packs = true };
     enum status status;

@@ -131,35 +131,6 @@ const char *service_backup_dir(const char *dir)
     return is_system_directory(dir) ? "/var/backups/chapterd" : NULL;
 }
 
-static bool is_masked(const char *unit_suffix)
-{
-    static const char *const roots[] = { "/etc", "/run" };
-    char path[PATH_MAX], target[PATH_MAX];
-
-    for (size_t i = 0; i < COUNT_OF(roots); i++) {
-        (void)snprintf(path, sizeof path, "%s/systemd/system/chapterd-backup%s.timer", roots[i],
-                       unit_suffix);
-        if (realpath(path, target) != NULL && strcmp(target, "/dev/null") == 0)
-            return true;
-    }
-    return false;
-}
-
-enum backup_timer service_backup_timer(const char *dir)
-{
-    char instance[1 + CODE_SIZE];
-    struct hosted hosted;
-
-    if (!file_exists("/run/systemd", "system")) /* the test of sd_booted(3) */
-        return BACKUP_TIMER_NONE;
-    if (is_system_directory(dir))
-        return is_masked("") ? BACKUP_TIMER_MASKED : BACKUP_TIMER_HOURLY;
-    if (!hosted_of_directory(dir, &hosted))
-        return BACKUP_TIMER_NONE;
-    (void)snprintf(instance, sizeof instance, "@%s", hosted.name);
-    return is_masked("@") || is_masked(instance) ? BACKUP_TIMER_MASKED : BACKUP_TIMER_NIGHTLY;
-}
-
 bool service_refuses_root(const char *dir)
 {
     char path[PATH_MAX];

@@ -10,8 +10,6 @@
 
 #include <stdbool.h>
 
-#include "daemon/turn/config.h"
-
 /* Return true if the node should run as the service: the caller is root, --dir was not given,
  * and systemd knows the unit. */
 bool service_is_meant(const char *dir_given);
@@ -24,8 +22,6 @@ bool service_refuses_root(const char *dir);
 /* Return the only directory outside `dir` to which the service can write a backup, or NULL if
  * `dir` belongs neither to the service nor to a hosted chapter. */
 const char *service_backup_dir(const char *dir);
-/* Find the package's timer for the automatic backups of the node in `dir`. */
-enum backup_timer service_backup_timer(const char *dir);
 /* Switch this process permanently to the service's user.  A file owned by root in DIR would
  * prevent the service from starting.  Prints an error and returns COMMAND_FAILED on failure. */
 int service_become(void);

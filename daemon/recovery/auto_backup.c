@@ -9,28 +9,12 @@
 #include "daemon/turn/full.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 
 #define LASTING_S (2ull * DATE_SECONDS)
 #define EARLY_S (2ull * 3600) /* a nightly timer is not punctual, and summer time shifts it */
-#define HOUR_MS ((int64_t)3600 * 1000)
-#define HOURLY_SILENCE_MS (3 * HOUR_MS)
-#define DAILY_SILENCE_MS (27 * HOUR_MS)
-#define REPEAT_MS 50000 /* a request that follows another this soon does not come from cron */
-
-void auto_backup_note_request(struct node *node)
-{
-    struct auto_backup *state = node->auto_backup;
-    const int64_t gap_ms = turn_now(node) - state->asked_ms;
-
-    if (state->was_asked && gap_ms > REPEAT_MS)
-        state->is_regular = gap_ms < DAILY_SILENCE_MS;
-    state->was_asked = true;
-    state->asked_ms += gap_ms;
-}
 
 void auto_backup_note_begun(struct node *node)
 {
@@ -56,13 +40,6 @@ void auto_backup_note_failure(struct node *node, const struct backup_fault *faul
     keep_failure(node->auto_backup, fault, today_stamp_s(node));
 }
 
-static void forget_failure(struct auto_backup *state)
-{
-    state->unstored |= state->since_s != 0 || state->begun_s != 0;
-    state->since_s = state->last_s = state->begun_s = 0;
-    state->fault = backup_fault_of(OK);
-}
-
 void auto_backup_note_success(struct node *node, bool by_hand)
 {
     struct auto_backup *state = node->auto_backup;
@@ -70,10 +47,9 @@ void auto_backup_note_success(struct node *node, bool by_hand)
     /* A backup by hand needs less free space, so it does not show that there is enough. */
     if (by_hand && state->fault.cause == BACKUP_FULL)
         return;
-    /* This is how operators say that they have removed their own timer. */
-    if (by_hand && state->fault.cause == BACKUP_NOT_STARTED)
-        state->is_regular = false;
-    forget_failure(state);
+    state->unstored |= state->since_s != 0 || state->begun_s != 0;
+    state->since_s = state->last_s = state->begun_s = 0;
+    state->fault = backup_fault_of(OK);
 }
 
 bool auto_backup_has_failed(const struct node *node)
@@ -98,7 +74,6 @@ enum status auto_backup_load(struct node *node)
     struct slice value;
     enum status status;
 
-    state->asked_ms = turn_now(node);
     if ((status = store_begin_read(node->turn->store, &txn)) != OK ||
         (status = store_get_meta(&txn, META_AUTO_BACKUP, &value)) != OK)
         return status == NOT_FOUND ? OK : status;
@@ -122,27 +97,6 @@ enum status auto_backup_load(struct node *node)
     return OK;
 }
 
-static void look_for_silence(struct node *node)
-{
-    struct auto_backup *state = node->auto_backup;
-    const int64_t silence_ms = turn_now(node) - state->asked_ms;
-
-    if (silence_ms < HOURLY_SILENCE_MS || turn_now(node) < state->look_ms)
-        return;
-    state->look_ms = turn_now(node) + HOUR_MS;
-    const struct node_config *config = &node->self->config;
-    const enum backup_timer timer = config->backup_timer != NULL
-                                        ? config->backup_timer(node->self->dir)
-                                        : BACKUP_TIMER_NONE;
-
-    if (timer != BACKUP_TIMER_HOURLY && silence_ms < DAILY_SILENCE_MS)
-        return;
-    if (timer == BACKUP_TIMER_MASKED)
-        forget_failure(state);
-    else if (timer != BACKUP_TIMER_NONE || state->is_regular)
-        auto_backup_note_failure(node, &(struct backup_fault){ .cause = BACKUP_NOT_STARTED });
-}
-
 /* A turn can fail after this, so the record counts as stored only once it is read back. */
 void auto_backup_turn(struct node *node)
 {
@@ -152,7 +106,6 @@ void auto_backup_turn(struct node *node)
     struct mp_writer writer;
     struct slice stored;
 
-    look_for_silence(node);
     if (!state->unstored || full_effect(node) != NULL || (txn = turn_read(node)) == NULL)
         return;
     mp_writer_init(&writer, bytes, sizeof bytes);

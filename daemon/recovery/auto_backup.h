@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* auto_backup.h - Remember since when automatic backups have been failing, and why.
  *
- * The backup command reports each attempt here, and node_turn() stores the record.  Two
- * failures cannot report themselves.  A daemon that dies during a backup finds the stored
- * attempt at its next start.  A timer or a client that fails before it reaches the daemon is
- * noticed by its silence.  control/diagnosis/backups.h raises the alarm. */
+ * The backup command reports each attempt here, and node_turn() stores the record.  A daemon
+ * that dies during a backup finds the stored attempt at its next start.
+ * control/diagnosis/backups.h raises the alarm. */
 #ifndef CHAPTERD_RECOVERY_AUTO_BACKUP_H
 #define CHAPTERD_RECOVERY_AUTO_BACKUP_H
 
@@ -20,15 +19,8 @@ struct auto_backup {
     struct backup_fault fault; /* of the latest failure */
     uint64_t begun_s;          /* of the attempt that is running; 0: none */
     bool unstored;             /* the store is not known to have the above */
-    /* These use turn_now(), which stands still while the machine sleeps. */
-    int64_t asked_ms; /* the last request for an automatic backup, or the daemon's start */
-    int64_t look_ms;  /* when to look for a silent timer again */
-    bool was_asked;   /* since the daemon started */
-    bool is_regular;  /* the requests come at least once a day */
 };
 
-/* Report a request for an automatic backup, whether or not one is due. */
-void auto_backup_note_request(struct node *node);
 /* Report that an automatic backup is being written. */
 void auto_backup_note_begun(struct node *node);
 void auto_backup_note_failure(struct node *node, const struct backup_fault *fault);

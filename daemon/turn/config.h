@@ -21,14 +21,6 @@ struct node;
 #define SETTINGS_WRONG_MAX 32 /* further errors are only counted */
 #define SETTINGS_CHANGES_MAX 16
 
-/* The package's timer for a node's automatic backups. */
-enum backup_timer {
-    BACKUP_TIMER_NONE,
-    BACKUP_TIMER_MASKED,
-    BACKUP_TIMER_HOURLY,
-    BACKUP_TIMER_NIGHTLY
-};
-
 struct settings_error {
     size_t line; /* counted from 1; 0 for an error in the file as a whole */
     char text[256];
@@ -83,8 +75,6 @@ struct node_config {
     /* Return a setting's current value as text, or the file's path for "config_file". May be
      * NULL. */
     const char *(*setting)(const char *name);
-    /* Find the timer of the node in `dir`. May be NULL. */
-    enum backup_timer (*backup_timer)(const char *dir);
     /* Lower limits, so that tests can make long fetches with few records. 0 selects the
      * default. */
     size_t chunk_changes_max;  /* EVENT_CHANGES_MAX */

@@ -11,7 +11,6 @@ from federation import MENDED, Federation, check, main, wait_until
 from skips import skip
 from strike import HANG, Strike
 
-HOUR = 3600
 # Root may write anywhere, unless it gives up that right.
 UNPRIVILEGED = ["setpriv", "--bounding-set", "-dac_override,-dac_read_search"] * (os.geteuid() == 0)
 
@@ -41,7 +40,6 @@ def can_mount():
 
 def report(node):
     """Return the level and the cause of backup-failed."""
-    node.ask("version")  # a turn, in which the daemon looks at its timer
     status = node.ask("status")
     found = [(x.get("level", "notice"), x["values"]["cause"])
              for x in status["alarms"] + status["notices"] if x["code"] == "backup-failed"]
@@ -65,13 +63,6 @@ def monitors(node):
 def check_calm(node):
     code, line, finding, metrics = monitors(node)
     check(code == 0 and finding["ok"] and "\nchapterd_backup_due 0\n" in metrics, (line, finding))
-
-
-def stay_awake(f, hours):
-    f.ahead += hours * HOUR
-    f.passed += hours * HOUR
-    f.skipped += hours * HOUR
-    f.write_clock("hq")
 
 
 def test_two_days_of_failures():
@@ -176,47 +167,5 @@ def test_a_crash():
         check(report(hq.start()) == ("notice", "interrupted"), report(hq))
 
 
-def test_a_job_that_stops():
-    """The daemon cannot see a client that fails to reach it, so it notices the silence."""
-    with Dated(begins="2031-06-02 12:00") as f:
-        hq = f.hq
-        for hours in (0, 7 * 24, 48):
-            hq.ctl("backup", "--due")
-            stay_awake(f, hours)
-            check(report(hq) is None, "a single or a weekly run counts as a daily job")
-        for hours in (24, 0):
-            hq.ctl("backup", "--due")
-            stay_awake(f, hours)
-        f.pass_to("2031-06-22 12:00")
-        check(report(hq) is None, "the time asleep counts")
-        for hours, wanted in ((26, None), (2, ("notice", "not-started")),
-                              (49, ("warning", "not-started"))):
-            stay_awake(f, hours)
-            check(report(hq) == wanted, "%s, not %s" % (report(hq), wanted))
-        hq.ctl("backup")
-        stay_awake(f, 48)
-        check(report(hq) is None, "a job that was removed is still expected")
-
-
-def test_the_timer_of_the_package():
-    if not can_mount():
-        return
-    with Dated(begins="2031-06-02 12:00") as f:
-        hq = f.hq
-        units = os.path.join(f.dir, "run/systemd/system")
-        os.makedirs(units)
-        hq.stop()
-        hq.start(prefix=with_mounts(
-            "mount --bind %s/run /run; mount -t tmpfs none /var/lib; ln -s %s /var/lib/chapterd"
-            % (f.dir, hq.dir)))
-        for wanted in (None, ("notice", "not-started")):
-            stay_awake(f, 2)
-            check(report(hq) == wanted, "%s, not %s" % (report(hq), wanted))
-        os.symlink("/dev/null", os.path.join(units, "chapterd-backup.timer"))
-        stay_awake(f, 24)
-        check(report(hq) is None, "a masked timer is still expected")
-
-
 if __name__ == "__main__":
-    main(test_two_days_of_failures, test_causes, test_a_crash, test_a_job_that_stops,
-         test_the_timer_of_the_package)
+    main(test_two_days_of_failures, test_causes, test_a_crash)

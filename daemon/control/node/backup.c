@@ -142,12 +142,10 @@ static enum status admit(struct request *request)
 {
     struct node *node = request->node;
 
-    if (ARGUMENT(request, if_due)->flag) {
-        if (ARGUMENT(request, download)->flag || ARGUMENT(request, file)->given)
-            return request_error(request, USAGE, "omit either the file or --due",
-                                 "the daemon chooses the file of an automatic backup");
-        auto_backup_note_request(node);
-    }
+    if (ARGUMENT(request, if_due)->flag &&
+        (ARGUMENT(request, download)->flag || ARGUMENT(request, file)->given))
+        return request_error(request, USAGE, "omit either the file or --due",
+                             "the daemon chooses the file of an automatic backup");
     /* An existing job belongs to another client, or to a request whose turn failed. */
     if (backup_runs(node))
         return request_refuse(request, REFUSAL("backup-running"), note_fault(request, busy),
