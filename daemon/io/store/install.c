@@ -14,7 +14,17 @@
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include <sys/stat.h>
+
+/* The setting store_size allows a larger store than the default.  A small entry takes a few times
+ * as much space in LMDB's pages as in a backup. */
+static uint64_t map_size_for(const struct byte_range *bytes)
+{
+    const uint64_t defaults = 1 + bytes->size / (STORE_SIZE_DEFAULT / 4);
+
+    return MIN(defaults * STORE_SIZE_DEFAULT, STORE_SIZE_MAX);
+}
 
 /* Open the new store once as a check. Well-formed entries may still not make a complete
  * store. */
@@ -24,8 +34,8 @@ static enum status fill_directory(const char *temporary, const struct byte_range
     char path[PATH_MAX];
     enum status status = file_path(path, temporary, "data.mdb");
 
-    if (status != OK || (status = entries_fill(bytes, temporary, STORE_SIZE_DEFAULT)) != OK ||
-        (status = open_at(temporary, STORE_SIZE_DEFAULT, &store)) != OK)
+    if (status != OK || (status = entries_fill(bytes, temporary, map_size_for(bytes))) != OK ||
+        (status = open_at(temporary, map_size_for(bytes), &store)) != OK)
         return status;
     status = store->redo.state == REDO_NONE ? OK : INVALID; /* a backup never refers to a log */
     store_close(&store);
@@ -37,7 +47,7 @@ static enum status check_made_of(const char *path, const struct byte_range *byte
 {
     CLEANUP(store_close) struct store *store = NULL;
 
-    return open_at(path, STORE_SIZE_DEFAULT, &store) == OK && entries_match(bytes, store) == OK
+    return open_at(path, map_size_for(bytes), &store) == OK && entries_match(bytes, store) == OK
                ? OK
                : EXISTS;
 }
