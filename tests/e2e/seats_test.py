@@ -80,6 +80,14 @@ def test_terms_are_announced():
             add(f.hq, "offices", begins=after, ends=day(1000), **seat)
 
 
+def test_every_ending_term_is_announced():
+    with Federation() as f:
+        for number in range(25):
+            add(f.hq, "offices", seat="seat %d" % number, holder="Quillebeuf", begins="2020-01-01",
+                ends=day(30))
+        check(len(notices(f.hq)) == 25, notices(f.hq))
+
+
 def test_a_full_shelf_comes_in_pages():
     with Federation() as f:
         fr = f.join("fr")
@@ -211,4 +219,4 @@ def test_dupes():
 
 if __name__ == "__main__":
     main(test_offices, test_terms_are_announced, test_a_full_shelf_comes_in_pages, test_funding,
-         test_health, test_health_over_the_months, test_dupes)
+         test_health, test_health_over_the_months, test_dupes, test_every_ending_term_is_announced)

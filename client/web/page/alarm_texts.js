@@ -70,7 +70,6 @@ const backupCauses = {
     "memory": _("This computer is short of memory."),
     "busy": _("Another backup was still running."),
     "interrupted": _("The membership service stopped during the backup."),
-    "not-started": _("The task that starts the backups is not working."),
 };
 
 /* Somebody should look at these.  They are shown on the status page only. */
@@ -105,6 +104,7 @@ const reminders = {
     "not-compacted": _("Erased data is still on the disk, because there is too little space to clean it up. Ask your administrator to free some."),
     "database-behind": _("Erasures are not complete until the database {name} confirms them. Ask your administrator to check it."),
     "live-copy": _("This installation was copied while it was running, so phone numbers and notes may be wrong or missing. Check them, and make a backup."),
+    "audit-unfinished": _("The search for members who are counted twice or not at all has not finished. Look again in a minute."),
     "backup-stuck": _("A backup has been running for over an hour, and erasures are waiting for it. Ask your administrator to check the backup disk."),
     "backup-due": _("A backup is due. Some of your data exists only on this computer."),
     "backup-failed": (count, day, cause) => [

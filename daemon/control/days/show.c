@@ -383,9 +383,10 @@ enum status day_show(struct request *request, struct mp_writer *writer)
     mp_write_key_uint(writer, "affiliates", sum.active[KIND_AFFILIATE - 1]);
     /* The findings are about today's members, so only the request that closes a date shows them
      * with its final figures. */
-    audit_report_write(
-        node, held.day.closed && request->asked == 0 ? AUDIT_SHOW_NONE : AUDIT_SHOW_MISCOUNTED,
-        writer);
+    audit_report_write(request,
+                       held.day.closed && request->asked == 0 ? AUDIT_SHOW_NONE
+                                                              : AUDIT_SHOW_MISCOUNTED,
+                       writer);
     mp_write_text(writer, "chapters");
     mp_write_array(writer, sum.lines);
     homes_on_date(node, &held.day, &homes);

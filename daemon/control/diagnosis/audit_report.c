@@ -162,13 +162,18 @@ void audit_report_add_alarms(struct node *node, enum audit_selection selection,
     notices_add_alarms(node, alarms);
 }
 
-void audit_report_write(struct node *node, enum audit_selection selection,
+void audit_report_write(const struct request *request, enum audit_selection selection,
                         struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing alarms = { 0 };
+    struct node *node = request->node;
 
     listing_init(&alarms);
     audit_report_add_alarms(node, selection, &alarms);
+    if (selection == AUDIT_SHOW_MISCOUNTED && node->audit->passes < request->asked)
+        alarm_add(&alarms, ALARM("audit-unfinished"), "chapterctl verify",
+                  "the search for members who are counted twice or not at all has not "
+                  "finished, so there may be more problems");
     listing_write(writer, "alarms", &alarms);
 }
 

@@ -19,8 +19,9 @@ bool audit_report_is_fresh(struct request *request);
 /* Add the alarms, including those of notices_add_alarms(). */
 void audit_report_add_alarms(struct node *node, enum audit_selection selection,
                              struct listing *alarms);
-/* Write the key "alarms" and their list. */
-void audit_report_write(struct node *node, enum audit_selection selection,
+/* Write the key "alarms" and their list.  It says so if a count's request has given up waiting
+ * for a new audit. */
+void audit_report_write(const struct request *request, enum audit_selection selection,
                         struct mp_writer *writer);
 /* Write the key "findings" and a list of the single findings. */
 void audit_report_write_findings(const struct node *node, struct mp_writer *writer);

@@ -29,7 +29,7 @@
 
 #include <stdio.h>
 
-#define TOLD_MAX 20 /* notices of each kind */
+#define TOLD_MAX 20 /* chapters named in one notice */
 #define UNANSWERED_TOLD_S (7 * 86400)
 #define NOWHERE_TOLD_S (TRANSFER_HEARD_MS / 1000)
 #define SILENT_TOLD_DAYS 14
@@ -136,7 +136,7 @@ static enum status about_terms(struct node *node, struct listing *notices)
     const enum status status = offices_load(node, node->feeds->own, &offices);
     const int32_t today = clock_wall_day();
 
-    for (size_t i = 0; i < offices.count && notices->count < TOLD_MAX; i++)
+    for (size_t i = 0; i < offices.count; i++)
         if (offices_needs_successor(&offices, &offices.list[i], today))
             about_term(&offices.list[i], today, notices);
     return status;

@@ -200,7 +200,7 @@ static void write_result(struct request *request, struct mp_writer *writer)
         }
     const size_t map = mp_map_begin(writer);
     if (deep)
-        audit_report_write(request->node, AUDIT_SHOW_ALL, writer);
+        audit_report_write(request, AUDIT_SHOW_ALL, writer);
     mp_write_key_bool(writer, "deep", deep);
     mp_write_text(writer, "differences");
     mp_write_array(writer, differences);

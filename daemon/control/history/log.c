@@ -135,10 +135,9 @@ static enum status seek_newest(struct log *log, uint32_t generation, uint64_t la
         const uint64_t after = span < last ? last - span : 0;
         enum status status =
             store_cursor_open(log->txn, generation, TIERS_FEDERATION, after, &cursor);
-        uint64_t count = 0, visits = 0;
+        uint64_t count = 0;
 
-        while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK &&
-               ++visits < CONTROL_VISITS_MAX)
+        while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK)
             if (!since->given || since->number != 0 || change.type == RECORD_MEMBER)
                 seqs[count++ % log->limit] = change.seq;
         *out_after = count > log->limit ? seqs[count % log->limit] - 1 : after;

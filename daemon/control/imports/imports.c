@@ -17,8 +17,6 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-#define LISTED_MAX 1000 /* only the latest imports are listed */
-
 enum status control_import_lock(struct request *request, struct mp_writer *writer)
 {
     const uint64_t plan = import_lock_take(request->node, request->link);
@@ -121,8 +119,7 @@ enum status control_import_list(struct request *request, struct mp_writer *write
     if ((status = request_read(request, &txn)) != OK)
         return status;
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
-    while (count < LISTED_MAX &&
-           (status = imports_before(request->node, import.number, &import)) == OK &&
+    while ((status = imports_before(request->node, import.number, &import)) == OK &&
            (status = imports_state(txn, &import, &state)) == OK) {
         write_import(&list, &import, state);
         count++;

@@ -127,7 +127,11 @@ static enum status choose_all(struct request *request, bool check_only)
     size_t count;
 
     mp_reader_init(&reader, ARGUMENT(request, fields)->text);
-    count = mp_read_map(&reader, TIER_CHOICES_MAX);
+    count = mp_read_map(&reader, CONTROL_SIZE_MAX);
+    if (count > TIER_CHOICES_MAX)
+        return request_error(request, USAGE, "name fewer fields",
+                             "at most %d fields can have a tier of their own",
+                             TIER_CHOICES_MAX);
     for (size_t i = 0; i < count && reader.status == OK; i++) {
         const struct slice field = mp_read_key(&reader, &last);
         const char *error = NULL;

@@ -57,11 +57,11 @@ enum status bulk_offers_count(struct node *node, const struct import *bulk,
     struct survey survey = { .node = node, .bulk = bulk };
     uint64_t before = UINT64_MAX;
     const enum status status =
-        imports_scan_marks(&node->turn->txn, bulk, CONTROL_VISITS_MAX, &before, count, &survey);
+        imports_scan_marks(&node->turn->txn, bulk, SIZE_MAX, &before, count, &survey);
 
-    if (status != AGAIN && status != NOT_FOUND)
+    if (status != NOT_FOUND)
         return status;
-    *out_offers = status == AGAIN ? (struct bulk_offers){ .any_open = true } : survey.found;
+    *out_offers = survey.found;
     return OK;
 }
 

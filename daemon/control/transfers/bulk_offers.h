@@ -13,7 +13,7 @@ struct bulk_offers {
     bool any_open;     /* an undo would withdraw something */
 };
 
-/* Count the offers.  If there are too many to examine, they are all taken to be open. */
+/* Count the offers by their fate. */
 enum status bulk_offers_count(struct node *node, const struct import *bulk,
                               struct bulk_offers *out_offers) MUST_CHECK;
 /* Withdraw a page of offers, and count them in undo->by.changed.  Count those that the other
