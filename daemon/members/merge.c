@@ -85,11 +85,10 @@ static enum status plan(struct node *node, struct merge *merge, const uint8_t ke
 
     if (status != OK || result->status != OK)
         return status;
-    const char *objection =
+    *result =
         merge_fields_objection(mp_writer_bytes(&merge->keep), mp_writer_bytes(&merge->other));
-
-    if (objection != NULL)
-        return refuse(result, REFUSAL("merge-linked"), REFUSED, objection);
+    if (result->status != OK)
+        return OK;
     mp_writer_init_heap(&merge->edit, FIELDS_SIZE_MAX);
     mp_writer_init_heap(&merge->merged, FIELDS_SIZE_MAX);
     const unsigned warnings =

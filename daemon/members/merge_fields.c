@@ -153,25 +153,41 @@ static struct slice application_in(struct slice fields, const char *name)
                : SLICE_NONE;
 }
 
-const char *merge_fields_objection(struct slice preferred, struct slice other)
+/* Collect the chapters of both records, with those of the preferred one first.  Return false
+ * if there are too many. */
+static bool chapters_of(struct slice preferred, struct slice other, struct applies_to *all)
 {
-    if (is_linked(preferred) && is_linked(other) &&
-        !slice_equal(mp_map_text(preferred, HQ_ID_FIELD), mp_map_text(other, HQ_ID_FIELD)))
-        return "the two members are linked to different records at HQ. Ask HQ to merge those.";
-    return NULL;
-}
-
-/* Collect the chapters of both records, with those of the preferred one first. */
-static struct applies_to chapters_of(struct slice preferred, struct slice other)
-{
-    struct applies_to all = { .count = 0 };
     struct applies_to more;
 
-    if (applies_to_parse(application_in(preferred, APPLIES_TO_FIELD), &all) == OK &&
+    all->count = 0;
+    if (applies_to_parse(application_in(preferred, APPLIES_TO_FIELD), all) == OK &&
         applies_to_parse(application_in(other, APPLIES_TO_FIELD), &more) == OK)
         for (size_t i = 0; i < more.count; i++)
-            (void)applies_to_add(&all, more.codes[i]);
-    return all;
+            if (!applies_to_add(all, more.codes[i]))
+                return false;
+    return true;
+}
+
+struct write_result merge_fields_objection(struct slice preferred, struct slice other)
+{
+    struct applies_to chapters;
+
+    if (is_linked(preferred) && is_linked(other) &&
+        !slice_equal(mp_map_text(preferred, HQ_ID_FIELD), mp_map_text(other, HQ_ID_FIELD)))
+        return (struct write_result){
+            .status = REFUSED,
+            .refusal = REFUSAL("merge-linked"),
+            .error =
+                "the two members are linked to different records at HQ. Ask HQ to merge those."
+        };
+    if (!chapters_of(preferred, other, &chapters))
+        return (struct write_result){
+            .status = INVALID,
+            .refusal = REFUSAL("too-many-chapters", .limit = APPLIES_TO_MAX),
+            .field = APPLIES_TO_FIELD,
+            .error = "would name more than 8 chapters. Take some out of either record first."
+        };
+    return (struct write_result){ .status = OK };
 }
 
 /* --- the fields --------------------------------------------------------------------------- */
@@ -257,7 +273,7 @@ unsigned merge_fields(struct node *node, struct slice preferred, struct slice ot
     const bool suspended =
         first.status == MEMBER_SUSPENDED ||
         (second.status == MEMBER_SUSPENDED && !(is_row && first.status == MEMBER_LEFT));
-    const struct choice choice = {
+    struct choice choice = {
         .is_row = is_row,
         .has_classes = member_class_in_use(node),
         .organization = first.organization || second.organization,
@@ -272,13 +288,13 @@ unsigned merge_fields(struct node *node, struct slice preferred, struct slice ot
         .has_layers = has_layers,
         .preferred_named = mp_map_text(preferred, "name").size != 0,
         .other_named = mp_map_text(other, "name").size != 0,
-        .chapters = chapters_of(preferred, other),
         .status = suspended                    ? MEMBER_SUSPENDED
                   : has_layers                 ? stronger_answer(&first, &second, &dates)
                   : is_row && latest == &first ? MEMBER_NONE
                                                : status_of(&first, &second, latest, &dates)
     };
 
+    (void)chapters_of(preferred, other, &choice.chapters); /* too many are refused earlier */
     const size_t map = mp_map_begin(writer);
     while (first.raw.size != 0 || second.raw.size != 0) {
         const int order = first.raw.size == 0    ? 1

@@ -9,6 +9,7 @@
 #define CHAPTERD_MEMBERS_MERGE_FIELDS_H
 
 #include "daemon/gate/membership.h"
+#include "daemon/own/fields.h"
 
 /* Write the map of all fields of the result, with nil for one that must be deleted.  Both
  * arguments are valid maps of fields.  If the preferred one is a row of a list, the map has
@@ -16,7 +17,8 @@
  * warnings, as in struct write_result. */
 unsigned merge_fields(struct node *node, struct slice preferred, struct slice other,
                       bool is_row, struct mp_writer *writer);
-/* Return why two records cannot be merged without breaking a link to HQ, or NULL. */
-const char *merge_fields_objection(struct slice preferred, struct slice other);
+/* Return a refusal if merging two records would break a link between HQ and a chapter.
+ * Otherwise the result's status is OK. */
+struct write_result merge_fields_objection(struct slice preferred, struct slice other);
 
 #endif
