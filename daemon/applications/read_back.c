@@ -31,7 +31,8 @@ struct reading {
     size_t count;
     struct choice {
         const char *code;
-        unsigned order; /* of preference, or DROPPED */
+        unsigned order;    /* of preference, or DROPPED */
+        bool is_confirmed; /* the chapter has a later version than the restored copy */
     } choices[3 * APPLIES_TO_MAX];
     char applied[3 * APPLIES_TO_TEXT_SIZE];
     uint32_t feed; /* of the best layer, or NO_PEER */
@@ -44,16 +45,18 @@ struct reading {
 /* Among chapters of equal rank, the home comes first, and one that only HQ names comes last. */
 enum { TIE_HOME, TIE_LINKED, TIE_NAMED, TIES };
 
-static void choose(struct reading *reading, const char *code, unsigned order)
+static void choose(struct reading *reading, const char *code, unsigned order, bool is_confirmed)
 {
     size_t i = 0;
 
     while (i < reading->count && strcmp(reading->choices[i].code, code) != 0)
         i++;
-    if (i == COUNT_OF(reading->choices))
+    if (i == COUNT_OF(reading->choices)) {
+        uncertain_settle(&reading->note, slice_of_text(UNCERTAIN_UNSENT));
         return;
+    }
     reading->count += i == reading->count;
-    reading->choices[i] = (struct choice){ code, order };
+    reading->choices[i] = (struct choice){ code, order, is_confirmed };
 }
 
 /* A member has no version after a merge, until HQ sends its layer again.  The time of the
@@ -97,7 +100,8 @@ static void look_at(struct node *node, const char *code, struct reading *reading
         choose(reading, code,
                dropped ? DROPPED
                        : TIES * member.state.rank +
-                             (member.link == HQ_LINK_HOME ? TIE_HOME : TIE_LINKED));
+                             (member.link == HQ_LINK_HOME ? TIE_HOME : TIE_LINKED),
+               true);
         text_add(reading->applied, sizeof reading->applied, "%s:%" PRIu64 " ", code,
                  member.state.applied_s);
         reading->is_behind |=
@@ -114,17 +118,28 @@ static void look_at(struct node *node, const char *code, struct reading *reading
         note->read = MAX(note->read, member.version);
 }
 
-/* Return the new "applies_to", or NULL to keep it. */
-static const char *list_choices(const struct reading *reading, const struct applies_to *named,
+/* Return the new "applies_to", or NULL to keep it.  If there are too many chapters, the lost
+ * version has dropped some that have not heard of it, so unconfirmed ones give way. */
+static const char *list_choices(struct reading *reading, const struct applies_to *named,
                                 char out[APPLIES_TO_TEXT_SIZE])
 {
     struct applies_to list = { .count = 0 };
     char before[APPLIES_TO_TEXT_SIZE];
+    size_t confirmed = 0; /* and not listed yet */
 
+    for (size_t i = 0; i < reading->count; i++)
+        confirmed += reading->choices[i].is_confirmed && reading->choices[i].order != DROPPED;
     for (unsigned order = 0; order < TIES * APPLIES_TO_MAX; order++)
-        for (size_t i = 0; i < reading->count; i++)
-            if (reading->choices[i].order == order)
-                (void)applies_to_add(&list, reading->choices[i].code);
+        for (size_t i = 0; i < reading->count; i++) {
+            const struct choice *choice = &reading->choices[i];
+
+            if (choice->order != order)
+                continue;
+            confirmed -= choice->is_confirmed;
+            if ((!choice->is_confirmed && list.count + confirmed >= APPLIES_TO_MAX) ||
+                !applies_to_add(&list, choice->code))
+                uncertain_settle(&reading->note, slice_of_text(UNCERTAIN_UNSENT));
+        }
     const bool is_same =
         strcmp(applies_to_format(&list, out), applies_to_format(named, before)) == 0;
 
@@ -214,10 +229,12 @@ enum status read_back_person(struct node *node, const uint8_t hq_id[ID_SIZE])
     for (size_t i = 0; i < named.count; i++) {
         const uint32_t feed = feeds_find(node, named.codes[i]);
         const struct slice answers = mp_map_text(reading.record.value[TIER_HQ], ANSWERS_FIELD);
+        const bool is_linked = feed != NO_PEER && hq_links_find(node, feed, hq_id, &member);
 
-        choose(&reading, named.codes[i], TIES * (unsigned)i + TIE_NAMED);
+        choose(&reading, named.codes[i], TIES * (unsigned)i + TIE_NAMED,
+               is_linked && member.version > reading.note.kept);
         if (feed != NO_PEER && application_answer(answers, named.codes[i]).size == 0 &&
-            !hq_links_find(node, feed, hq_id, &member))
+            !is_linked)
             uncertain_settle(&reading.note, slice_of_text(UNCERTAIN_UNSENT));
     }
     for (const struct id_entry *entry = NULL;

@@ -176,10 +176,11 @@ static void find_home(const struct walk *walk, const struct change *record,
         return;
     }
     (void)link_facts_named(walk->node, values[TIER_HQ], &named);
-    while ((other = id_table_next(&walk->ahead, record->id, other)) != NULL)
-        (void)applies_to_add(&named, (const char *)other->id);
     for (size_t i = 0; i < named.count && member->paid_home == NO_PEER; i++)
         try_home(walk, record, named.codes[i], member);
+    while (member->paid_home == NO_PEER &&
+           (other = id_table_next(&walk->ahead, record->id, other)) != NULL)
+        try_home(walk, record, (const char *)other->id, member);
 }
 
 /* --- the count ---------------------------------------------------------------------------- */

@@ -14,8 +14,9 @@ struct store_row;
 struct write_op;
 
 #define UNCERTAIN_SETTLED_MAX 32
-/* Among the settled fields, this marks a record with an application that its chapter lacked.
- * The person may have withdrawn it, which no chapter would know. */
+/* Among the settled fields, this marks a record whose choice of chapters is in doubt.  Either a
+ * chapter lacked an application, which the person may have withdrawn, or there were too many
+ * chapters to read back. */
 #define UNCERTAIN_UNSENT "chapterd:unsent"
 
 /* The numbers are values of "hq_version". */

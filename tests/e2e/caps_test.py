@@ -37,5 +37,31 @@ def test_a_merge_drops_no_chapter():
         check(record(hq, keep)["applies_to"].split() == codes[:8], record(hq, keep))
 
 
+def test_a_restored_hq_finds_a_ninth_chapter():
+    with Dated() as f:
+        hq, codes, new = f.hq, join_idle(f, 8), [f.join(code) for code in ("be", "fr", "lu")]
+        hq.ctl("days", "declare", "2031-07-01", "--currency", "EUR", "--rate", "individual=5")
+        ida = sign_up(hq, "Ida Graf", " ".join(codes))
+        save(hq)
+        hq.ctl("members", "edit", ida, "applies_to=%s be fr lu" % " ".join(codes[3:]))
+        for chapter in new:
+            approve(chapter, ida)
+        f.agree()
+        go_back(hq)
+        f.agree()
+        f.hq_has_all(without=["hq"])
+        rows = hq.ask("dues.estimate", date="2031-07-01")["rows"]
+        billed = [row["chapter"] for row in rows if row["amount"]]
+        check(billed == ["be"], ("billed", billed))
+        recover(hq)
+        f.hurry_until(lambda: record(hq, ida)["applies_to"] != " ".join(codes), MENDED,
+                      "HQ reads the chapters back")
+        check(record(hq, ida)["applies_to"].endswith(" be fr lu"), record(hq, ida))
+        history = hq.ctl("members", "history", ida)[1]
+        check(history.count("applies_to: was") == 1, "a chapter was dropped for a while")
+        check(ida in alarm(hq, "fields-lost")["text"], alarm(hq, "fields-lost"))
+
+
 if __name__ == "__main__":
-    main(test_a_merge_drops_no_chapter)
+    main(test_a_merge_drops_no_chapter,
+         test_a_restored_hq_finds_a_ninth_chapter)
