@@ -10,8 +10,6 @@
 
 #include <string.h>
 
-#define SEARCHED_MAX 20000 /* members examined for the spelling of the field */
-
 /* Read the next field that holds tags.  Return false if the map has no more. */
 static bool next_list(struct mp_fields *field, struct slice *out_list)
 {
@@ -52,9 +50,7 @@ enum status tagging_choose_field(struct node *node, struct tagging *tagging)
         return node->turn->error;
     if (copy_spelling(txn, node->tag_example->id, tagging))
         return OK;
-    for (size_t i = 0; i < SEARCHED_MAX && status == OK &&
-                       (status = store_next_id(txn, generation, after, id)) == OK;
-         i++) {
+    while (status == OK && (status = store_next_id(txn, generation, after, id)) == OK) {
         memcpy(after, id, ID_SIZE);
         if (copy_spelling(txn, id, tagging))
             break;

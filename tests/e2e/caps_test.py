@@ -62,6 +62,16 @@ def test_a_restored_hq_finds_a_ninth_chapter():
         check(ida in alarm(hq, "fields-lost")["text"], alarm(hq, "fields-lost"))
 
 
+def test_the_spelling_of_tags_among_many_members():
+    with Federation() as f:
+        ids = [x for _ in range(21) for x in add_all(f.hq, [{"name": "N"}] * 1000)]
+        last = add_all(f.hq, [{"name": "Last", "Tags": "board"}])[0]
+        check(last > max(ids), "the tagged member is not searched last")
+        f.hq.ask("members.tag", ids=ids[:1], name="new")
+        check(record(f.hq, ids[0]).get("Tags") == "new", record(f.hq, ids[0]))
+
+
 if __name__ == "__main__":
     main(test_a_merge_drops_no_chapter,
-         test_a_restored_hq_finds_a_ninth_chapter)
+         test_a_restored_hq_finds_a_ninth_chapter,
+         test_the_spelling_of_tags_among_many_members)
