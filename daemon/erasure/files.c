@@ -106,22 +106,6 @@ static enum status forget_dropped(struct store_txn *txn, const struct new_backup
     return status == NOT_FOUND ? OK : status;
 }
 
-static enum status make_room(struct store_txn *txn)
-{
-    char key[META_NAME_SIZE] = "";
-    char oldest[META_NAME_SIZE] = "";
-    struct slice value;
-    size_t count = 0;
-    enum status status;
-
-    while ((status = store_next_meta(txn, META_BACKUP, key, key, &value)) == OK)
-        if (count++ == 0)
-            memcpy(oldest, key, sizeof oldest);
-    if (status != NOT_FOUND)
-        return status;
-    return count < FILES_BACKUPS_MAX ? OK : store_delete_meta(txn, oldest);
-}
-
 void files_turn(struct node *node)
 {
     struct new_backup *backup = node->new_backup;
@@ -129,8 +113,7 @@ void files_turn(struct node *node)
     if (backup->made.time_ms == 0)
         return;
     if (turn_write(node) != NULL &&
-        turn_check(node, forget_dropped(&node->turn->txn, backup)) == OK &&
-        turn_check(node, make_room(&node->turn->txn)) == OK)
+        turn_check(node, forget_dropped(&node->turn->txn, backup)) == OK)
         (void)turn_check(node, put_backup(&node->turn->txn, &backup->made));
     memset(backup, 0, sizeof *backup);
 }

@@ -9,7 +9,6 @@
 #include "daemon/io/store.h"
 #include "daemon/turn/backup.h"
 
-#define FILES_BACKUPS_MAX 100             /* the newest backups are remembered */
 #define FILES_NAME_ERASED "(name erased)" /* replaces a file name that named the person */
 
 struct made_backup {

@@ -8,6 +8,7 @@
 #include "daemon/gate/trail.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
+#include "daemon/own/id_table.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/trust/roster.h"
@@ -20,6 +21,7 @@
 #include "proto/base/words.h"
 #include "proto/members/governance.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -351,40 +353,52 @@ static enum status find_rolls(const struct remains_search *search)
 /* Any import may have rejected a row about the person, even one that did not change them. */
 static enum status find_imports(const struct remains_search *search)
 {
-    struct remain remain = { .kind = "import",
-                             .chapter = search->here.chapter,
-                             .remedy = "Delete the person's row from both files." };
+    const struct remain remain = { .kind = "import",
+                                   .chapter = search->here.chapter,
+                                   .remedy = "Delete the person's row from both files." };
+    CLEANUP(id_table_done) struct id_table files = { 0 };
     struct import import = { .number = UINT64_MAX };
-    char listed[LISTED_MAX][IMPORT_FILE_SIZE];
-    size_t count = 0;
-    enum status status = OK;
+    char date[DATE_TEXT_SIZE];
+    enum status status;
 
-    while (count < LISTED_MAX &&
-           (status = imports_before(search->node, import.number, &import)) == OK) {
+    while ((status = imports_before(search->node, import.number, &import)) == OK) {
         const char *dot = strrchr(import.file, '.');
-        char date[DATE_TEXT_SIZE];
-        bool is_new = import.undoes == 0;
+        struct remain named = remain;
+        uint8_t key[ID_SIZE];
 
-        for (size_t i = 0; i < count && is_new; i++)
-            is_new = strcmp(listed[i], import.file) != 0;
-        if (!is_new || (dot == NULL && strcmp(import.file, FILES_NAME_ERASED) != 0))
+        crypto_generichash(key, sizeof key, (const uint8_t *)import.file, strlen(import.file),
+                           NULL, 0);
+        if (import.undoes != 0 || id_table_next(&files, key, NULL) != NULL ||
+            (dot == NULL && strcmp(import.file, FILES_NAME_ERASED) != 0))
             continue;
-        memcpy(listed[count++], import.file, IMPORT_FILE_SIZE);
-        remain.date = date_format((int32_t)(import.time_s / DATE_SECONDS), date);
-        remain.file = dot == NULL ? NULL : import.file;
+        if ((status = id_table_add(&files, key, key)) != OK)
+            return status;
+        named.date = date_format((int32_t)(import.time_s / DATE_SECONDS), date);
+        named.file = dot == NULL ? NULL : import.file;
+        if (files.count > LISTED_MAX)
+            continue;
         if (dot == NULL)
             remains_add(
-                search, remain,
+                search, named,
                 "A file that was imported on %s was named after an erased person. It may have "
                 "a rejects file.",
                 date);
         else
             remains_add(
-                search, remain,
+                search, named,
                 "%s was imported on %s, and may hold this person. So may %.*s.rejects.csv, if "
                 "rows were rejected.",
                 import.file, date, (int)(dot - import.file), import.file);
     }
+    if (files.count > LISTED_MAX)
+        remains_add(search,
+                    (struct remain){ .kind = remain.kind,
+                                     .chapter = remain.chapter,
+                                     .remedy = "chapterctl import list   (delete the person's "
+                                               "row from each file and its rejects file)" },
+                    "%u more imported %s, back to %s, may hold this person.",
+                    files.count - LISTED_MAX,
+                    words_plural(files.count - LISTED_MAX, "file", "files"), date);
     return status == NOT_FOUND ? OK : status;
 }
 

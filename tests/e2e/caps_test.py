@@ -71,7 +71,28 @@ def test_the_spelling_of_tags_among_many_members():
         check(record(f.hq, ids[0]).get("Tags") == "new", record(f.hq, ids[0]))
 
 
+def erase_and_list(node, member, kind):
+    """Return the number of items of one kind in the report, and the text of the last one."""
+    found = remains(node.ask("members.erase", id=member), kind)
+    return len(found), found[-1]["text"]
+
+
+def test_the_erasure_report_counts_all_files():
+    with Federation() as f:
+        hq = f.hq
+        member = hq.add(name="Odile Quennevat")["id"]
+        for i in [*range(12), 0]:
+            hq.ask("import.begin", file="list-%d.csv" % i)
+        for i in range(103):
+            hq.ask("backup", file=os.path.join(f.dir, "%d.backup" % i))
+        found = [erase_and_list(hq, member, kind) for kind in ("import", "backup")]
+        check([count for count, _ in found] == [11, 11], found)
+        check([text.split(",")[0] for _, text in found]
+              == ["2 more imported files", "93 more backups"], found)
+
+
 if __name__ == "__main__":
     main(test_a_merge_drops_no_chapter,
          test_a_restored_hq_finds_a_ninth_chapter,
-         test_the_spelling_of_tags_among_many_members)
+         test_the_spelling_of_tags_among_many_members,
+         test_the_erasure_report_counts_all_files)

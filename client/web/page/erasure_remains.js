@@ -36,7 +36,7 @@ const generalTexts = {
     former_chapter: _("The person may have come from another chapter, which would still have their data. Ask that chapter to erase them too."),
     later_chapter: _("The person moved to another chapter, which may still have their data. Ask that chapter to erase them too."),
     roll: _("The person was on a voter roll. Delete them from every export of that roll."),
-    import: _("An imported file may hold the person. Delete their row from it."),
+    import: _("Imported files that are not named here may hold the person. Delete their row from each one."),
     backup: _("More backups may hold the person. When the erasure is done, make a new backup and delete the older ones."),
     files: _("Delete the person from your spreadsheets and exports, and replace older backups. Ask headquarters and the other chapters to do the same."),
 };
