@@ -15,8 +15,6 @@
 
 #include <stdio.h>
 
-#define NOTED_MAX 100
-
 struct search {
     struct node *node;
     struct merged_records named; /* the record to erase, and those that were merged into it */
@@ -134,8 +132,8 @@ enum status earlier_erase(struct node *node, const uint8_t id[ID_SIZE], const ch
             !transfer_view_of_member(node, record.member, &view) &&
             trail_follow(node, RECORD_DEPARTURE, &record, &later) == NOT_FOUND)
             status = erase_member(node, record.member, who, &result);
-        else if (noted++ < NOTED_MAX)
-            status = erase_note_link(node, id, &slot);
+        else if ((status = erase_note_link(node, id, &slot)) == OK)
+            noted++;
     }
     id_table_done(&search.alike);
     id_table_done(&search.same);
@@ -147,6 +145,7 @@ enum status earlier_find_remains(const struct remains_search *search)
     const uint8_t *id = search->here.member;
     struct trail_stop slot = slot_of(0, id);
     char remedy[REMAINS_COMMAND_SIZE];
+    size_t count = 0;
     enum status status = OK;
 
     for (unsigned i = 1; status == OK && erase_get_link(search->node, id, &slot);
@@ -155,11 +154,13 @@ enum status earlier_find_remains(const struct remains_search *search)
         enum erased_how erased;
 
         status = erased_find(search->node, ERASED_ID, slice_of(slot.member, ID_SIZE), &erased);
-        if (erased == ERASED_NOT)
+        if (erased == ERASED_NOT && count++ < REMAINS_NAMED_MAX)
             remains_add(
                 search,
                 remains_at_chapter("duplicate", &record, ", unless that is a namesake", remedy),
                 "Another present or removed member has this person's name.");
     }
+    remains_add_rest(search, "duplicate", count, "present or removed member has",
+                     "present or removed members have");
     return status;
 }

@@ -26,7 +26,6 @@
 #include <string.h>
 
 #define LISTED_MAX 10 /* backups, and imported files, that are named one by one */
-#define NAMED_MAX 100 /* offices, and income entries, that are listed */
 
 /* --- records that name a person ----------------------------------------------------------- */
 
@@ -85,9 +84,9 @@ static enum status find_offices(const struct remains_search *search)
         /* HQ deletes a revoked chapter's offices that name an erased person (R25.5). */
         if (node->self->is_hq && remains_is_revoked(node, chapter))
             continue;
-        while (count < NAMED_MAX &&
-               (status = next_office(&records, search->record, &office)) == OK) {
-            count++;
+        while ((status = next_office(&records, search->record, &office)) == OK) {
+            if (count++ >= REMAINS_NAMED_MAX)
+                continue;
             remains_add(search,
                         (struct remain){
                             .kind = "office",
@@ -103,6 +102,7 @@ static enum status find_offices(const struct remains_search *search)
         if (status != OK && status != NOT_FOUND)
             return status;
     }
+    remains_add_rest(search, "office", count, "office has", "offices have");
     return OK;
 }
 
@@ -117,14 +117,13 @@ static enum status find_income(const struct remains_search *search)
     size_t count = 0;
     enum status status = OK;
 
-    while (status == OK && count < NAMED_MAX && typed_records_next(&records, &record)) {
+    while (status == OK && typed_records_next(&records, &record)) {
         bool had = false;
 
         if (income_read(&record, &income))
             status = erased_had_name(node, search->record, income.source, &had);
-        if (!had)
+        if (!had || count++ >= REMAINS_NAMED_MAX)
             continue;
-        count++;
         remains_add(search,
                     (struct remain){ .kind = "income",
                                      .chapter = "hq",
@@ -136,6 +135,7 @@ static enum status find_income(const struct remains_search *search)
                     "An income entry of %llu names this person as its source.",
                     (unsigned long long)income.year);
     }
+    remains_add_rest(search, "income", count, "income entry has", "income entries have");
     return status;
 }
 

@@ -6,6 +6,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/words.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -23,6 +24,20 @@ void remains_add(const struct remains_search *search, struct remain remain, cons
     va_end(arguments);
     remain.text = text;
     search->visit(search->context, &remain);
+}
+
+void remains_add_rest(const struct remains_search *search, const char *kind, size_t count,
+                      const char *one, const char *many)
+{
+    if (count > REMAINS_NAMED_MAX)
+        remains_add(
+            search,
+            (struct remain){
+                .kind = kind,
+                .in_nodes = true,
+                .remedy = "Deal with those that are listed, and run this command again." },
+            "%zu more %s this person's name.", count - REMAINS_NAMED_MAX,
+            words_plural(count - REMAINS_NAMED_MAX, one, many));
 }
 
 const char *remains_command(const char *words, const uint8_t id[ID_SIZE], const char *chapter,

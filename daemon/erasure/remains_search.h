@@ -9,6 +9,7 @@
 #include "daemon/gate/trail.h"
 
 #define REMAINS_COMMAND_SIZE 256
+#define REMAINS_NAMED_MAX 100 /* records of one kind with the person's name that are listed */
 
 struct remain {
     const char *kind;
@@ -37,6 +38,10 @@ struct remains_search {
 /* Report a finding with a formatted text. */
 void remains_add(const struct remains_search *search, struct remain remain, const char *format,
                  ...) __attribute__((format(printf, 3, 4)));
+/* Report how many of `count` records are beyond REMAINS_NAMED_MAX, if any.  `one` and `many`
+ * are the subject and the verb, such as "office has". */
+void remains_add_rest(const struct remains_search *search, const char *kind, size_t count,
+                      const char *one, const char *many);
 /* Report that a chapter could not check its offices. */
 void remains_add_nameless(const struct remains_search *search, const char *chapter);
 /* Format a remedy that runs a command on `id` at a chapter.  Returns `out`. */

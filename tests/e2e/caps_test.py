@@ -91,8 +91,26 @@ def test_the_erasure_report_counts_all_files():
               == ["2 more imported files", "93 more backups"], found)
 
 
+def test_the_erasure_report_counts_all_names():
+    with Federation() as f:
+        hq, name = f.hq, "Odile Quennevat"
+        member, namesake, *_ = add_all(hq, [{"name": name}] * 104)
+        for i in range(102):
+            hq.ask("offices.add", fields={"seat": "seat-%d" % i, "holder": name})
+        for _ in range(101):
+            hq.ask("funding.add", fields={"source": name, "year": 2025, "amount": 500,
+                                          "currency": "EUR"})
+        for kind, more in (("office", "2 more offices "), ("income", "1 more income entry "),
+                           ("duplicate", "3 more ")):
+            count, text = erase_and_list(hq, member, kind)
+            check(count == 101 and text.startswith(more), (kind, count, text))
+        hq.ask("members.erase", id=namesake)
+        check(erase_and_list(hq, member, "duplicate")[1].startswith("2 more "), "one is gone")
+
+
 if __name__ == "__main__":
     main(test_a_merge_drops_no_chapter,
          test_a_restored_hq_finds_a_ninth_chapter,
          test_the_spelling_of_tags_among_many_members,
-         test_the_erasure_report_counts_all_files)
+         test_the_erasure_report_counts_all_files,
+         test_the_erasure_report_counts_all_names)

@@ -46,6 +46,9 @@ function describe(remain, nameOf) {
     const isComplete = (text) => text && [...text.matchAll(/\{(\w+)\}/g)].every(([, name]) => values[name]);
     const text = [texts[remain.kind], generalTexts[remain.kind]].find(isComplete);
 
+    if (!remain.id && ["office", "income", "duplicate"].includes(remain.kind)) {
+        return _("More entries of this kind have the person's name. They will appear here as the listed ones are deleted.");
+    }
     if (remain.kind === "duplicate") {
         return el("a", { href: `#/member/${remain.id}` }, text);
     }
