@@ -374,6 +374,7 @@ void node_close(struct node **node_pointer)
     jobs_drop_all(node);
     serve_drop_all(node);
     outgoing_done(node->outgoing_indexes);
+    dissolution_done(node->dissolution);
     batch_forget(node);
     free(node->batch);
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {

@@ -64,10 +64,7 @@ static enum status look_at_own_transfer(struct node *node, const struct roster_e
     if ((status = handover_follow_own(node, &transfer, &holds)) != OK || !holds)
         return status;
     memcpy(walk->found.awaited, transfer.to, CODE_SIZE);
-    if (walk->held_count < DISSOLUTION_HELD_MAX)
-        memcpy(walk->held[walk->held_count], transfer.member, ID_SIZE);
-    walk->held_count++;
-    return OK;
+    return id_table_add(&walk->held, transfer.member, transfer.member);
 }
 
 static enum status look_at_offer(struct node *node, const struct roster_entry *chapter,
@@ -89,14 +86,6 @@ static enum status look_at_offer(struct node *node, const struct roster_entry *c
     return status;
 }
 
-static bool is_held(const struct dissolution_walk *walk, const uint8_t member[ID_SIZE])
-{
-    for (size_t i = 0; i < walk->held_count && i < DISSOLUTION_HELD_MAX; i++)
-        if (memcmp(walk->held[i], member, ID_SIZE) == 0)
-            return true;
-    return walk->held_count > DISSOLUTION_HELD_MAX;
-}
-
 /* Offer a member who stays in the feed, unless look_at_offer() has seen to them. */
 static enum status hand_over(struct node *node, const struct roster_entry *chapter,
                              const uint8_t member[ID_SIZE])
@@ -113,7 +102,7 @@ static enum status hand_over(struct node *node, const struct roster_entry *chapt
         return status;
     walk->verified = true;
     walk->work += 2 * walk->handover.receivers.count;
-    if (!is_held(walk, member) &&
+    if (id_table_next(&walk->held, member, NULL) == NULL &&
         (status = handover_begin(node, chapter, &walk->handover, member, &state)) != OK)
         return status;
     walk->found.members[state]++;
@@ -308,6 +297,7 @@ static void begin_walk(struct node *node, uint32_t feed, const struct roster_ent
 {
     struct dissolution_walk *walk = &node->dissolution->walk;
 
+    id_table_done(&walk->held);
     memset(walk, 0, sizeof *walk);
     walk->feed = feed;
     walk->handover.merges = node->dissolution->feeds[feed].merges;
@@ -447,6 +437,11 @@ void dissolution_turn(struct node *node)
         dissolution->at_ms = turn_now(node) + ROUND_SPACING_MS;
     else
         continue_walk(node);
+}
+
+void dissolution_done(struct dissolution *dissolution)
+{
+    id_table_done(&dissolution->walk.held);
 }
 
 void dissolution_restart(struct node *node)

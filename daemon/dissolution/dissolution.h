@@ -10,8 +10,7 @@
 #define CHAPTERD_DISSOLUTION_DISSOLUTION_H
 
 #include "daemon/dissolution/handover.h"
-
-#define DISSOLUTION_HELD_MAX 64
+#include "daemon/own/id_table.h"
 
 enum dissolution_obstacle {
     OBSTACLE_NONE,
@@ -70,8 +69,7 @@ struct dissolution_walk {
     uint64_t work;
     struct dissolution_findings found;
     struct handover handover;
-    uint8_t held[DISSOLUTION_HELD_MAX][ID_SIZE];
-    size_t held_count; /* if above the maximum, all members are held */
+    struct id_table held; /* the members whose own transfer may still succeed */
 };
 
 struct dissolution {
@@ -82,6 +80,7 @@ struct dissolution {
     struct dissolution_feed feeds[ORIGINS_MAX];
 };
 
+void dissolution_done(struct dissolution *dissolution);
 void dissolution_turn(struct node *node);
 int64_t dissolution_next_ms(const struct node *node);
 /* Abandon the walk in progress, and walk all feeds again.  Call this after a decision,

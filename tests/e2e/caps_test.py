@@ -108,9 +108,33 @@ def test_the_erasure_report_counts_all_names():
         check(erase_and_list(hq, member, "duplicate")[1].startswith("2 more "), "one is gone")
 
 
+def test_open_transfers_hold_only_their_members():
+    with Dated() as f:
+        fr, lu, be = (f.join(code) for code in ("fr", "lu", "be"))
+        add_all(lu, [{"name": "Moving %d" % i} for i in range(65)])
+        f.agree()
+        be.stop()
+        lu.ctl("members", "transfer", "--all", "--to", "be")
+        lu.add(name="Staying")
+        f.hq_has_all()
+        f.hq.stop()  # so that HQ has no link with be
+        f.hq.start()
+        f.hq.ctl("chapters", "dissolve", "lu", "--into", "fr")
+        f.nodes.pop("lu").stop()
+
+        def holding():
+            report = f.hq.ask("chapters.dissolve", chapter="lu")
+            return report if report["held"] and not report["working"] else None
+
+        report = f.hurry_until(holding, HEARD, "the transfers hold members")
+        check((report["held"], report["offered"]) == (65, 1), report)
+        check(list(offers(fr, 1)) == ["Staying"], "the offer")
+
+
 if __name__ == "__main__":
     main(test_a_merge_drops_no_chapter,
          test_a_restored_hq_finds_a_ninth_chapter,
          test_the_spelling_of_tags_among_many_members,
          test_the_erasure_report_counts_all_files,
-         test_the_erasure_report_counts_all_names)
+         test_the_erasure_report_counts_all_names,
+         test_open_transfers_hold_only_their_members)
