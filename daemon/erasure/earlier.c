@@ -18,7 +18,7 @@
 struct search {
     struct node *node;
     struct merged_records named; /* the record to erase, and those that were merged into it */
-    bool seen[TRAIL_STOPS_MAX];  /* the last version of that record has been compared */
+    bool seen[1 + MERGES_MAX];   /* the last version of that record has been compared */
     struct slice name;           /* of the version that is being compared */
     struct fingerprint person;
     bool is_last; /* an older version may have held someone else's details by mistake */

@@ -24,20 +24,42 @@ static struct trail_stop slot_of(const struct trail_stop *keep, uint8_t number)
     return slot;
 }
 
-static enum status add_to_index(struct node *node, const struct trail_stop *keep,
-                                const struct trail_stop *other)
+/* Find the first free slot of the index.  Returns EXISTS if the index has `other`, which may be
+ * NULL, and TOO_LARGE if it is full. */
+static enum status find_slot(struct node *node, const struct trail_stop *keep,
+                             const uint8_t *other, struct trail_stop *out_slot)
 {
-    for (uint8_t number = 0; number < TRAIL_STOPS_MAX; number++) {
+    for (uint8_t number = 0; number < MERGES_MAX; number++) {
         const struct trail_stop slot = slot_of(keep, number);
         struct trail_stop found;
         const enum status status = trail_follow(node, RECORD_ARRIVAL, &slot, &found);
 
-        if (status == NOT_FOUND)
-            return trail_put(node, RECORD_ARRIVAL, slot.member, other);
-        if (status != OK || memcmp(found.member, other->member, ID_SIZE) == 0)
+        if (status == NOT_FOUND) {
+            *out_slot = slot;
+            return OK;
+        }
+        if (status != OK)
             return status;
+        if (other != NULL && memcmp(found.member, other, ID_SIZE) == 0)
+            return EXISTS;
     }
-    return OK;
+    return TOO_LARGE;
+}
+
+enum status merges_check(struct node *node, const uint8_t keep[ID_SIZE], const uint8_t *other)
+{
+    const struct trail_stop here = trail_here(node, keep);
+    struct merged_records merged = { .count = 0 };
+    struct trail_stop stop;
+    enum status status = find_slot(node, &here, other, &stop);
+
+    if (status == OK || status == EXISTS)
+        status = merges_collect(node, &here, &merged);
+    if (status == OK && other != NULL) {
+        stop = trail_here(node, other);
+        status = merges_collect(node, &stop, &merged);
+    }
+    return status == OK && merged.count >= MERGES_MAX ? TOO_LARGE : status;
 }
 
 enum status merges_link(struct node *node, const uint8_t keep[ID_SIZE],
@@ -45,10 +67,13 @@ enum status merges_link(struct node *node, const uint8_t keep[ID_SIZE],
 {
     const struct trail_stop later = trail_here(node, keep);
     const struct trail_stop former = trail_here(node, other);
+    struct trail_stop slot;
     struct trail_stop written;
-    enum status status;
+    enum status status = find_slot(node, &later, other, &slot);
 
-    if ((status = add_to_index(node, &later, &former)) != OK ||
+    if (status == OK)
+        status = trail_put(node, RECORD_ARRIVAL, slot.member, &former);
+    if ((status != OK && status != EXISTS) ||
         (status = trail_put(node, RECORD_DEPARTURE, other, &later)) != OK)
         return status;
     status = trail_follow(node, RECORD_DEPARTURE, &former, &written);
@@ -92,7 +117,7 @@ enum status merges_resolve_at(struct node *node, const char *chapter, uint8_t id
 {
     enum status status = OK;
 
-    for (size_t i = 0; i < TRAIL_STOPS_MAX && status == OK; i++) {
+    for (size_t i = 0; i < MERGES_MAX && status == OK; i++) {
         const struct trail_stop stop = trail_at(chapter, id);
 
         status = follow(node, &stop, id);
@@ -108,7 +133,7 @@ enum status merges_resolve(struct node *node, uint8_t id[ID_SIZE])
 static enum status collect_direct(struct node *node, const struct trail_stop *keep,
                                   struct merged_records *records)
 {
-    for (uint8_t number = 0; number < TRAIL_STOPS_MAX && records->count < TRAIL_STOPS_MAX;
+    for (uint8_t number = 0; number < MERGES_MAX && records->count < COUNT_OF(records->list);
          number++) {
         const struct trail_stop slot = slot_of(keep, number);
         struct trail_stop other;

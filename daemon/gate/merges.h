@@ -9,6 +9,12 @@
 
 #include "daemon/gate/trail.h"
 
+#define MERGES_MAX 64 /* records merged into one member, directly or through other merges */
+
+/* Check that an erasure would still find every record after this merge, or return TOO_LARGE.
+ * `other` is NULL for a member who has yet to arrive. */
+enum status merges_check(struct node *node, const uint8_t keep[ID_SIZE],
+                         const uint8_t *other) MUST_CHECK;
 /* Returns TOO_LARGE, without failing the turn, if the feed is full. */
 enum status merges_link(struct node *node, const uint8_t keep[ID_SIZE],
                         const uint8_t other[ID_SIZE]) MUST_CHECK;
@@ -25,10 +31,10 @@ enum status merges_resolve_at(struct node *node, const char *chapter,
 enum status merges_latest(struct node *node, const uint8_t keep[ID_SIZE],
                           uint8_t out_other[ID_SIZE]) MUST_CHECK;
 
-/* Records that were merged away.  Any beyond the limit are left out. */
+/* Records that were merged away.  A caller may put the kept member first. */
 struct merged_records {
     size_t count;
-    struct trail_stop list[TRAIL_STOPS_MAX];
+    struct trail_stop list[1 + MERGES_MAX];
 };
 
 /* Append the records that were merged into `keep`, directly or through other merges. */

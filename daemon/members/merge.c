@@ -76,8 +76,9 @@ static struct slice own_fields(const struct mp_writer *fields, struct chapter_vi
 
 /* --- planning ----------------------------------------------------------------------------- */
 
+/* `other` is NULL for a member who has yet to arrive. */
 static enum status plan(struct node *node, struct merge *merge, const uint8_t keep[ID_SIZE],
-                        struct write_result *result)
+                        const uint8_t *other, struct write_result *result)
 {
     struct chapter_view rooms[2];
     struct slice merged[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
@@ -89,6 +90,12 @@ static enum status plan(struct node *node, struct merge *merge, const uint8_t ke
         merge_fields_objection(mp_writer_bytes(&merge->keep), mp_writer_bytes(&merge->other));
     if (result->status != OK)
         return OK;
+    if ((status = merges_check(node, keep, other)) == TOO_LARGE)
+        return refuse(result, REFUSAL("too-many-merges", .limit = MERGES_MAX), REFUSED,
+                      "at most 64 records can be merged into one member, counting earlier and "
+                      "undone merges. Edit the member by hand, and remove the other record.");
+    if (status != OK)
+        return turn_check(node, status);
     mp_writer_init_heap(&merge->edit, FIELDS_SIZE_MAX);
     mp_writer_init_heap(&merge->merged, FIELDS_SIZE_MAX);
     const unsigned warnings =
@@ -115,7 +122,7 @@ enum status merge_plan(struct node *node, struct merge *merge, const uint8_t kee
                       "a record cannot be merged with itself");
     const enum status status = load(node, other, &merge->other, out_result);
 
-    return status == OK && out_result->status == OK ? plan(node, merge, keep, out_result)
+    return status == OK && out_result->status == OK ? plan(node, merge, keep, other, out_result)
                                                     : status;
 }
 
@@ -125,7 +132,7 @@ enum status merge_plan_arrival(struct node *node, struct merge *merge,
 {
     mp_writer_init_heap(&merge->other, FIELDS_SIZE_MAX);
     mp_write_raw(&merge->other, fields);
-    return merge->other.status == OK ? plan(node, merge, keep, out_result)
+    return merge->other.status == OK ? plan(node, merge, keep, NULL, out_result)
                                      : turn_check(node, merge->other.status);
 }
 

@@ -131,10 +131,37 @@ def test_open_transfers_hold_only_their_members():
         check(list(offers(fr, 1)) == ["Staying"], "the offer")
 
 
+def test_an_erasure_reaches_every_merged_record():
+    with Federation() as f:
+        hq = f.hq
+        keep, last, undone, extra, *others = add_all(hq, [{"name": "Odile Quennevat"}] * 67)
+        for i, other in enumerate(others):
+            hq.ask("members.merge", member=(keep, last)[i % 2], id=other)
+        hq.ask("members.merge", member=keep, id=last)
+        for options in (), ("--dry-run",):
+            refused(hq, "at most 64", "members", "merge", keep, extra, *options)
+            refused(hq, "at most 64", "members", "merge", extra, keep, *options)
+        # A merge that was undone keeps its place in the index.
+        for other in add_all(hq, [{"name": "Someone Else"}] * 64):
+            merged = hq.ask("members.merge", member=undone, id=other)
+            hq.ask("bulk.undo", bulk=merged["bulk"], time=merged["time"])
+        refused(hq, "at most 64", "members", "merge", undone, extra)
+        hq.ask("members.merge", member=undone, id=other)
+
+        def named():
+            return sum("Quennevat" in hq.ctl("members", "history", other, check=False)[1]
+                       for other in (last, *others[-2:]))
+
+        check(named() == 3, "the history has the merged records")
+        hq.ask("members.erase", id=keep)
+        check(named() == 0, "a merged record was not erased")
+
+
 if __name__ == "__main__":
     main(test_a_merge_drops_no_chapter,
          test_a_restored_hq_finds_a_ninth_chapter,
          test_the_spelling_of_tags_among_many_members,
          test_the_erasure_report_counts_all_files,
          test_the_erasure_report_counts_all_names,
-         test_open_transfers_hold_only_their_members)
+         test_open_transfers_hold_only_their_members,
+         test_an_erasure_reaches_every_merged_record)

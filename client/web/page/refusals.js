@@ -47,6 +47,7 @@ const texts = new Map(Object.entries({
     "other-chapter": _("This member belongs to another chapter. Only that chapter can make changes."),
     "plan-stale": _("The members changed during the import. Import the file again to finish."),
     "too-many-fields": _("This member has too many fields. Empty one before you add another."),
+    "too-many-merges": _("At most {limit} records can be merged into one member. Edit the member by hand, and remove the other record."),
     "too-old": _("This was too long ago and can no longer be undone."),
 
     /* An application to a chapter */
