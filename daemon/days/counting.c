@@ -262,6 +262,15 @@ static enum status add_member(void *context, const struct counted_member *member
     return OK;
 }
 
+bool counting_add_classes(struct classes *classes, const struct classes *declared)
+{
+    bool fit = true;
+
+    for (size_t i = 0; i < declared->count; i++)
+        fit &= classes_set(classes, slice_of_text(declared->list[i].name), true);
+    return fit;
+}
+
 static enum status add_up(struct node *node, uint32_t feed, const struct day_terms *terms,
                           int32_t homes_on, struct sums sums)
 {
@@ -270,9 +279,7 @@ static enum status add_up(struct node *node, uint32_t feed, const struct day_ter
     struct classes declared = { .count = 0 };
     enum status status = classes_get(node, &declared);
 
-    for (size_t i = 0; i < declared.count; i++)
-        if (!classes_set(&counting.classes, slice_of_text(declared.list[i].name), true))
-            break; /* the list is full, so the remaining classes count as none */
+    (void)counting_add_classes(&counting.classes, &declared); /* HQ has checked that they fit */
     *sums.all = (struct breakdown){ .count = 0 };
     if (status == OK)
         status = counting_walk(node, &counting, add_member, &sums);

@@ -43,6 +43,9 @@ enum status counting_walk(struct node *node, const struct counting *counting,
  * row. */
 bool counting_is_member(struct node *node, const struct change *row);
 void counting_add(struct breakdown *breakdown, const struct counted_member *member);
+/* Add the declared classes to those that have no vote on a date.  Return false if they are more
+ * than a breakdown can hold. */
+bool counting_add_classes(struct classes *classes, const struct classes *declared);
 /* Count by the classes that this node knows, and those that have no vote under the terms.
  * After a failure, `out->known` is false. */
 enum status counting_by_class(struct node *node, uint32_t feed, const struct day_terms *terms,

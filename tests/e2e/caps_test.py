@@ -157,6 +157,22 @@ def test_an_erasure_reaches_every_merged_record():
         check(named() == 0, "a merged record was not erased")
 
 
+def test_an_election_keeps_a_place_for_a_dropped_class():
+    with Dated() as f:
+        hq, day = f.hq, "2031-06-28"
+        hq.ctl("classes", "set", "student=no-vote", *("c%d=vote" % i for i in range(15)))
+        hq.ctl("days", "declare", day, "--for", "election")
+        hq.ctl("classes", "set", "student=", "youth=no-vote")  # the election still follows
+        f.pass_to("2031-06-27")
+        refused(hq, "election on " + day, "classes", "set", "youth=", "senior=vote")
+        hq.ctl("classes", "set", "youth=")
+        refused(hq, "election on " + day, "classes", "set", "senior=vote")
+        f.pass_to(day)
+        f.signed(day)
+        hq.ask("days.close", date=day)
+        hq.ctl("classes", "set", "senior=vote")
+
+
 if __name__ == "__main__":
     main(test_a_merge_drops_no_chapter,
          test_a_restored_hq_finds_a_ninth_chapter,
@@ -164,4 +180,5 @@ if __name__ == "__main__":
          test_the_erasure_report_counts_all_files,
          test_the_erasure_report_counts_all_names,
          test_open_transfers_hold_only_their_members,
-         test_an_erasure_reaches_every_merged_record)
+         test_an_erasure_reaches_every_merged_record,
+         test_an_election_keeps_a_place_for_a_dropped_class)

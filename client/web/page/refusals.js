@@ -75,6 +75,7 @@ const texts = new Map(Object.entries({
     /* A class */
     "bad-class-name": _("Use a short name with letters or digits. The names none, chapter, individual, organization and affiliate are reserved."),
     "class-in-use": _("This class is still needed for the count date {date}. Remove its rate there, or wait until that date is closed."),
+    "class-still-counted": _("There can be at most {limit} classes, and the election on {date} still counts a class that was removed. Remove another class, or wait until that date is closed."),
     "unknown-class": _("Headquarters does not have this class. Choose another one."),
     "too-many-classes": _("There can be at most {limit} classes."),
 

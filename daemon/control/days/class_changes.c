@@ -2,6 +2,7 @@
 /* class_changes.c - Copy voting rights into count dates, and protect the classes they need. */
 #include "daemon/control/days/class_changes.h"
 #include "daemon/control/days/day.h"
+#include "daemon/days/counting.h"
 #include "daemon/days/result.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/classes.h"
@@ -38,6 +39,25 @@ static enum status refuse_drop(struct request *request, const char *name,
                           name, text);
 }
 
+static enum status refuse_full(struct request *request, const struct day_terms *terms)
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)date_format(terms->date, text);
+    return request_refuse(
+        request, REFUSAL("class-still-counted", .date = text, .limit = CLASSES_MAX), TOO_LARGE,
+        "drop another class, or wait until that date is closed",
+        "there can be at most %d classes, and the election on %s still counts the dropped "
+        "classes that have no vote in it. Nothing was changed.",
+        CLASSES_MAX, text);
+}
+
+/* Check whether the date is an election that is far enough away to follow a change. */
+static bool follows_changes(struct node *node, const struct day_terms *terms)
+{
+    return terms->purpose == FOR_ELECTION && terms->date >= day_today(node) + DAY_NOTICE_DAYS;
+}
+
 enum status class_changes_check(struct request *request, const struct classes *classes)
 {
     const struct calendar *calendar = calendar_of(request->node);
@@ -52,6 +72,11 @@ enum status class_changes_check(struct request *request, const struct classes *c
         for (size_t at = 0; at < terms->class_rate_count && !held.day.closed; at++)
             if (classes_find(classes, slice_of_text(terms->class_rates[at].name)) == NULL)
                 return refuse_drop(request, terms->class_rates[at].name, terms);
+        struct classes counted = terms->no_vote;
+
+        if (!held.day.closed && !follows_changes(request->node, terms) &&
+            !counting_add_classes(&counted, classes))
+            return refuse_full(request, terms);
     }
     return OK;
 }
@@ -65,12 +90,9 @@ enum status class_changes_apply(struct request *request)
     enum status status = OK;
 
     for (size_t i = 0; i < calendar->count && status == OK; i++) {
-        if (calendar->list[i].purpose != FOR_ELECTION ||
-            calendar->list[i].date < day_today(node) + DAY_NOTICE_DAYS)
-            continue;
         if ((status = ledger_get_day(node, calendar->list[i].date, &held)) != OK)
             return request_store_error(request, status);
-        if ((status = class_changes_copy(request, terms)) == OK)
+        if (follows_changes(node, terms) && (status = class_changes_copy(request, terms)) == OK)
             status = result_declare(node, &held.day);
     }
     return status;
