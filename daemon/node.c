@@ -91,6 +91,7 @@
 #include "daemon/sync/summary.h"
 #include "daemon/sync/vector.h"
 #include "daemon/sync/watch.h"
+#include "daemon/transfers/addresses.h"
 #include "daemon/transfers/schedule.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/closure.h"
@@ -374,6 +375,7 @@ void node_close(struct node **node_pointer)
     jobs_drop_all(node);
     serve_drop_all(node);
     outgoing_done(node->outgoing_indexes);
+    addresses_done(node->addresses);
     dissolution_done(node->dissolution);
     batch_forget(node);
     free(node->batch);

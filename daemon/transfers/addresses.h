@@ -15,6 +15,12 @@ struct companions {
         since; /* those who arrived after this sequence number may have the same name too */
 };
 
+/* Thousands of companions may share one address, and each of them starts a search. */
+struct addresses {
+    struct id_table searched; /* places in the index from which on all members are companions */
+};
+
+void addresses_done(struct addresses *addresses);
 /* Find a member other than the companions who has the e-mail address in `fields`.  BY_PERSON
  * requires the same name, and BY_ADDRESS prefers it.  Return NOT_FOUND if there is none. */
 enum status addresses_find(struct node *node, enum member_key by, struct slice fields,

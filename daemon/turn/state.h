@@ -19,10 +19,10 @@
     X(tier_config) X(announcement) X(horizon) X(rotation) X(last_backup) X(downloads)          \
     X(lapse_survey) X(year) X(member_index) X(import_lock) X(linked) X(layered) X(lapse)       \
     X(tag_example) X(days) X(enrolment) X(grants) X(recovery) X(retained_offers) X(transfers)  \
-    X(dissolution) X(follow_up) X(remind) X(hq_links) X(answers) X(routing) X(intake)          \
-    X(endings) X(applications) X(new_backup) X(compaction) X(confirmations) X(daily) X(audit)  \
-    X(server) X(search_index) X(history_index) X(surveys) X(voters) X(outgoing_indexes)       \
-    X(auto_backup)
+    X(addresses) X(dissolution) X(follow_up) X(remind) X(hq_links) X(answers) X(routing)       \
+    X(intake) X(endings) X(applications) X(new_backup) X(compaction) X(confirmations) X(daily) \
+    X(audit) X(server) X(search_index) X(history_index) X(surveys) X(voters) X(auto_backup)    \
+    X(outgoing_indexes)
 /* clang-format on */
 
 #define NODE_POINTER(name) struct name *name; /* NOLINT(bugprone-macro-parentheses) */

@@ -173,6 +173,31 @@ def test_an_election_keeps_a_place_for_a_dropped_class():
         hq.ctl("classes", "set", "senior=vote")
 
 
+def test_an_address_that_many_members_share():
+    with Dated() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        f.agree()
+
+        def offer(*names):
+            add_all(lu, [{"name": name, "email": "office@example.org"} for name in names])
+            lu.ctl("members", "transfer", "--all", "--to", "fr")
+            return offers(fr, len(names))
+
+        def arrived():
+            f.hurry_until(lambda: not lu.ask("transfers.list")["transfers"], HEARD, "all arrive")
+
+        for names in ["Moving %d" % i for i in range(40)], ["Second"], ["Third"]:
+            offer(*names)
+            fr.ctl("members", "transfers", "accept", "all")
+            arrived()
+        fr.add(name="Resident", email="office@example.org")
+        for transfer in offer(*("Later %d" % i for i in range(40))).values():
+            fr.ask("transfers.answer", id=transfer, answer="accept", confirm=True)
+        arrived()
+        offer("Resident Again")
+        refused(fr, "already has that e-mail address", "members", "transfers", "accept", "all")
+
+
 if __name__ == "__main__":
     main(test_a_merge_drops_no_chapter,
          test_a_restored_hq_finds_a_ninth_chapter,
@@ -181,4 +206,5 @@ if __name__ == "__main__":
          test_the_erasure_report_counts_all_names,
          test_open_transfers_hold_only_their_members,
          test_an_erasure_reaches_every_merged_record,
-         test_an_election_keeps_a_place_for_a_dropped_class)
+         test_an_election_keeps_a_place_for_a_dropped_class,
+         test_an_address_that_many_members_share)
