@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* uncertain.c - Store "uncertain.<id>" -> [epoch, kept, lost, read, settled...]. */
+/* uncertain.c - Store "uncertain.<id>" -> [epoch, kept, lost, read, settled...].
+ *
+ * The settled fields end with a zero unless the list is full. */
 #include "daemon/gate/uncertain.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
@@ -22,6 +24,7 @@
 #include <sodium.h>
 
 #define KEPT_S (180 * DATE_SECONDS) /* for chapters that are switched off */
+#define NUMBERS_MIN 36              /* versions up to 1.8.0 read only notes of this length */
 
 static const char *key_of(const uint8_t id[ID_SIZE], char out[META_NAME_SIZE])
 {
@@ -39,9 +42,12 @@ bool uncertain_get(struct node *node, const uint8_t id[ID_SIZE], struct uncertai
     if (store_get_meta(&node->turn->txn, key_of(id, key), &value) != OK)
         return false;
     mp_reader_init(&reader, value);
-    mp_read_array_exact(&reader, COUNT_OF(numbers));
+    const size_t count = mp_read_array(&reader, COUNT_OF(numbers));
+    uint64_t last = 0;
+
+    /* Repeat the last number, so that a shorter list stays full if it was. */
     for (size_t i = 0; i < COUNT_OF(numbers); i++)
-        numbers[i] = mp_read_uint(&reader, UINT64_MAX);
+        numbers[i] = last = i < count ? mp_read_uint(&reader, UINT64_MAX) : last;
     memcpy(out, numbers, sizeof numbers);
     return true;
 }
@@ -52,11 +58,14 @@ enum status uncertain_put(struct node *node, const uint8_t id[ID_SIZE], struct u
     uint8_t bytes[2 * sizeof note];
     char key[META_NAME_SIZE];
     struct mp_writer writer;
+    size_t count = NUMBERS_MIN;
 
     memcpy(numbers, &note, sizeof note);
+    while (count < COUNT_OF(numbers) && numbers[count - 1] != 0)
+        count++;
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, COUNT_OF(numbers));
-    for (size_t i = 0; i < COUNT_OF(numbers); i++)
+    mp_write_array(&writer, count);
+    for (size_t i = 0; i < count; i++)
         mp_write_uint(&writer, numbers[i]);
     return store_put_meta(&node->turn->txn, key_of(id, key), mp_writer_bytes(&writer));
 }
@@ -114,6 +123,11 @@ bool uncertain_is_settled(const struct uncertain *note, struct slice field)
     uint64_t hash;
 
     return note->settled[find_field(note, field, &hash)] != 0;
+}
+
+bool uncertain_is_full(const struct uncertain *note)
+{
+    return note->settled[UNCERTAIN_SETTLED_MAX - 1] != 0;
 }
 
 void uncertain_settle(struct uncertain *note, struct slice field)

@@ -13,7 +13,7 @@ struct node;
 struct store_row;
 struct write_op;
 
-#define UNCERTAIN_SETTLED_MAX 32
+#define UNCERTAIN_SETTLED_MAX (2 * RECORD_FIELDS_MAX) /* enough to replace every field */
 /* Among the settled fields, this marks a record whose choice of chapters is in doubt.  Either a
  * chapter lacked an application, which the person may have withdrawn, or there were too many
  * chapters to read back. */
@@ -40,6 +40,8 @@ bool uncertain_next(struct node *node, uint8_t id[ID_SIZE]);
 /* A settled field is not read back. */
 void uncertain_settle(struct uncertain *note, struct slice field);
 bool uncertain_is_settled(const struct uncertain *note, struct slice field);
+/* Check whether so many fields were edited that all count as settled. */
+bool uncertain_is_full(const struct uncertain *note);
 /* Follow the change that the gate has just stored. */
 enum status uncertain_note(struct node *node, const struct write_op *op,
                            const uint8_t id[ID_SIZE]) MUST_CHECK;

@@ -198,13 +198,28 @@ def test_an_address_that_many_members_share():
         refused(fr, "already has that e-mail address", "members", "transfers", "accept", "all")
 
 
+def test_many_edits_after_a_restore():
+    with Dated() as f:
+        hq, fr, _ = f.hq, f.join("fr"), f.join("lu")
+        ida = sign_up(hq, "Ida Graf", "fr")
+        save(hq)
+        hq.ctl("members", "edit", ida, "mail=no", "email=lost@example.org")
+        linked(fr, ida, email="lost@example.org")
+        f.agree()
+        fr.stop()
+        go_back(hq)
+        recover(hq)
+        hq.ctl("members", "edit", ida, *("field%d=x" % i for i in range(40)))
+        hq.ctl("members", "edit", ida, "email=newest@example.org")
+        fr.start()
+        f.hurry_until(lambda: record(hq, ida).get("mail") == "no", MENDED, "HQ reads it back")
+        check(record(hq, ida)["email"] == "newest@example.org", record(hq, ida))
+
+
 if __name__ == "__main__":
-    main(test_a_merge_drops_no_chapter,
-         test_a_restored_hq_finds_a_ninth_chapter,
-         test_the_spelling_of_tags_among_many_members,
-         test_the_erasure_report_counts_all_files,
-         test_the_erasure_report_counts_all_names,
-         test_open_transfers_hold_only_their_members,
+    main(test_a_merge_drops_no_chapter, test_a_restored_hq_finds_a_ninth_chapter,
+         test_the_spelling_of_tags_among_many_members, test_the_erasure_report_counts_all_files,
+         test_the_erasure_report_counts_all_names, test_open_transfers_hold_only_their_members,
          test_an_erasure_reaches_every_merged_record,
          test_an_election_keeps_a_place_for_a_dropped_class,
-         test_an_address_that_many_members_share)
+         test_an_address_that_many_members_share, test_many_edits_after_a_restore)

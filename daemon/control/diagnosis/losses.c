@@ -55,7 +55,7 @@ static struct doubts find_doubts(struct node *node)
             (is_nameless || lacks_address) && !ended_is_former(values[TIER_FEDERATION]);
         uuid_format(id, text);
         /* No chapter hears of a new application until the person is active. */
-        if ((note.read == 0 || is_nameless ||
+        if ((note.read == 0 || is_nameless || uncertain_is_full(&note) ||
              (uncertain_is_settled(&note, slice_of_text(UNCERTAIN_UNSENT)) &&
               !uncertain_is_settled(&note, slice_of_text(APPLIES_TO_FIELD))) ||
              !slice_is_text(history_text(values, "status"), "active")) &&
