@@ -2,6 +2,7 @@
 /* tiers_narrow.c - Move each field of a record into the narrower of two tiers. */
 #include "daemon/members/tiers_narrow.h"
 #include "daemon/own/tiers.h"
+#include "daemon/turn/log.h"
 #include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
 #include "proto/members/classes.h"
@@ -10,10 +11,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define NOWHERE (-1) /* the field has left its tier, and has no new one yet */
+
 struct field {
     struct slice name;
     struct slice raw;
-    enum tier tier;
+    int tier; /* or NOWHERE */
+    enum tier wanted;
 };
 
 static bool is_organization(struct slice federation_value)
@@ -52,8 +56,8 @@ static void take(const struct tier_config *tier_config, enum tier tier,
             wanted = TIER_FEDERATION;
 
         if (!has(fields, *count, field.name))
-            fields[(*count)++] =
-                (struct field){ field.name, field.raw, wanted > tier ? wanted : tier };
+            fields[(*count)++] = (struct field){ field.name, field.raw,
+                                                 wanted > tier ? NOWHERE : (int)tier, wanted };
     }
 }
 
@@ -74,16 +78,33 @@ static enum status pack(const struct field *fields, size_t count, enum tier tier
     size_t in_tier = 0;
 
     for (size_t i = 0; i < count; i++)
-        in_tier += fields[i].tier == tier;
+        in_tier += fields[i].tier == (int)tier;
     mp_writer_init(&writer, buffer, RECORD_SIZE_MAX);
     mp_write_map(&writer, in_tier);
     for (size_t i = 0; i < count; i++)
-        if (fields[i].tier == tier) {
+        if (fields[i].tier == (int)tier) {
             mp_write_str(&writer, fields[i].name);
             mp_write_raw(&writer, fields[i].raw);
         }
     *out_value = tier == TIER_CHAPTER && in_tier == 0 ? SLICE_NONE : mp_writer_bytes(&writer);
-    return writer.status;
+    return in_tier > RECORD_FIELDS_MAX ? TOO_LARGE : writer.status;
+}
+
+/* Put a field into the wanted tier, or into a narrower one if that tier is full. */
+static void place(struct field *fields, size_t count, struct field *field, uint8_t *buffer)
+{
+    struct slice value;
+
+    for (field->tier = (int)field->wanted; field->tier < TIERS_ALL; field->tier++)
+        if (pack(fields, count, (enum tier)field->tier, buffer, &value) == OK)
+            return;
+    field->tier = NOWHERE;
+    log_event(
+        LOG_WARNING,
+        "event=field_not_recovered field=\"%.*s\" remedy=\"Shorten the longest notes, and "
+        "import this field again from your spreadsheet. The recovery left out one member's "
+        "value, because it may no longer be shared and their private fields are full.\"",
+        (int)field->name.size, (const char *)field->name.data);
 }
 
 enum status tiers_narrow(const struct tier_config *tier_config,
@@ -99,13 +120,11 @@ enum status tiers_narrow(const struct tier_config *tier_config,
         take(tier_config, (enum tier)tier, values, fields, &count);
     if (status == OK)
         qsort(fields, count, sizeof *fields, compare_names);
-    for (int tier = 0; tier < TIERS_ALL && status == OK; tier++) {
+    for (size_t i = 0; i < count; i++)
+        if (fields[i].tier == NOWHERE)
+            place(fields, count, &fields[i], buffers[0]);
+    for (int tier = 0; tier < TIERS_ALL && status == OK; tier++)
         status = pack(fields, count, (enum tier)tier, buffers[tier], &out_values[tier]);
-        if (status == TOO_LARGE) { /* keep the old value and lose the fields moving into it */
-            out_values[tier] = values[tier];
-            status = OK;
-        }
-    }
     free(fields);
     return status;
 }

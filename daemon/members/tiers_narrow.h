@@ -13,8 +13,9 @@
 struct tier_config;
 
 /* Move each field that is shared more widely than the chapter chose into the chosen tier.  No
- * field is ever shared more widely than before.  A value of size 0 is absent.  `out_values`
- * point into `buffers` or `values`. */
+ * field is ever shared more widely than before.  A field that does not fit goes into a narrower
+ * tier, and if none has room, it is left out with a warning in the log.  A value of size 0 is
+ * absent.  `out_values` point into `buffers`. */
 enum status tiers_narrow(const struct tier_config *tier_config,
                          const struct slice values[TIERS_ALL],
                          uint8_t (*buffers)[RECORD_SIZE_MAX],

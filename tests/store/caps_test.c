@@ -38,10 +38,58 @@ static void test_earlier_notes_of_edited_fields(void **state)
     }
 }
 
+/* Write a map in which each letter of `names` is a field.  A capital has a long value. */
+static struct slice map_of(const char *names, uint8_t buffer[RECORD_SIZE_MAX])
+{
+    uint8_t value[RECORD_SIZE_MAX / 3];
+    struct mp_writer writer;
+
+    memset(value, 'x', sizeof value);
+    mp_writer_init(&writer, buffer, RECORD_SIZE_MAX);
+    mp_write_map(&writer, strlen(names));
+    for (const char *name = names; *name != '\0'; name++) {
+        mp_write_str(&writer, slice_of(name, 1));
+        mp_write_str(&writer, slice_of(value, *name < 'a' ? sizeof value : 1));
+    }
+    assert_ok(writer.status);
+    return mp_writer_bytes(&writer);
+}
+
+/* The fields A, B, C and a belong in tier hq, and the others in tier chapter. */
+static void check_narrowed(const char *const before[TIERS_ALL],
+                           const char *const after[TIERS_ALL])
+{
+    static const struct tier_config config = { .count = 5,
+                                               .choices = {
+                                                   { .field = "A", .tier = TIER_HQ },
+                                                   { .field = "B", .tier = TIER_HQ },
+                                                   { .field = "C", .tier = TIER_HQ },
+                                                   { .field = "a", .tier = TIER_HQ },
+                                                   { .field = "b", .tier = TIER_CHAPTER } } };
+    static uint8_t in[TIERS_ALL][RECORD_SIZE_MAX];
+    static uint8_t out[TIERS_ALL][RECORD_SIZE_MAX];
+    struct slice values[TIERS_ALL];
+    struct slice narrowed[TIERS_ALL];
+
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        values[tier] = map_of(before[tier], in[tier]);
+    assert_ok(tiers_narrow(&config, values, out, narrowed));
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        assert_true(slice_equal(narrowed[tier], map_of(after[tier], in[tier])));
+}
+
+static void test_a_field_that_overflows_a_tier(void **state)
+{
+    (void)state;
+    check_narrowed((const char *[]){ "Aa", "BCb", "c" }, (const char *[]){ "", "BCa", "Abc" });
+    check_narrowed((const char *[]){ "Aa", "BCb", "DE" }, (const char *[]){ "", "BCa", "DEb" });
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_earlier_notes_of_edited_fields, hq_new, hq_free),
+        cmocka_unit_test(test_a_field_that_overflows_a_tier),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
