@@ -10,7 +10,7 @@
 
 struct node;
 
-#define TOKEN_USES_TOLD 8 /* number of chapters remembered; the newest are kept */
+#define TOKEN_USES_TOLD ORIGINS_MAX /* one case for each chapter */
 
 struct token_use {
     char code[CODE_SIZE];

@@ -85,11 +85,26 @@ static void test_a_field_that_overflows_a_tier(void **state)
     check_narrowed((const char *[]){ "Aa", "BCb", "DE" }, (const char *[]){ "", "BCa", "DEb" });
 }
 
+static void test_every_reused_invitation_has_an_alarm(void **state)
+{
+    static const uint8_t keys[2][KEY_SIZE] = { { 1 }, { 2 } };
+    struct hq *hq = *state;
+    const size_t before = length_of(ask_ok(hq, "status", NULL, NULL, NULL, NULL), "alarms");
+
+    for (char code[] = "ca"; code[1] < 'a' + 20; code[1]++)
+        token_use_note(hq->node, code, keys[0], keys[1]);
+    turns(hq, 1);
+    assert_int_equal(length_of(ask_ok(hq, "status", NULL, NULL, NULL, NULL), "alarms"),
+                     before + 20);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_earlier_notes_of_edited_fields, hq_new, hq_free),
         cmocka_unit_test(test_a_field_that_overflows_a_tier),
+        cmocka_unit_test_setup_teardown(test_every_reused_invitation_has_an_alarm, hq_new,
+                                        hq_free),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
