@@ -147,6 +147,7 @@ def play(screen, options, chapters):
             seats.play(screen, society)
             closures.play(screen, society)
             applications.play(screen, society)
+            day.back_up(screen, society)
             society.running()  # fails if a daemon has died
             show_measurements(screen, figures, begun)
             if options.stay:

@@ -46,6 +46,7 @@ CLAIMS = (
     "All 4 remaining nodes have confirmed the purge",
     "The subtotals of the 2 regions are the same as before",
     "HQ has both answers. France is Ana's home",
+    "The backup was restored into an empty directory",
     "Stopped 4 daemons cleanly. None logged an error",
 )
 
