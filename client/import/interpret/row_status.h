@@ -44,9 +44,10 @@ struct row_status {
     bool no_mail;
     enum member_kind kind; /* that the category gives */
     int32_t paid_until;    /* see payments_read() */
-    bool unpaid;   /* the status follows only from the lack of a payment or an end date */
-    bool unstated; /* nobody has said what such a lack means */
-    bool leaves;   /* on a day that is still to come */
+    bool unpaid;     /* the status follows only from the lack of a payment or an end date */
+    bool unstated;   /* nobody has said what such a lack means */
+    bool overlooked; /* the status has such a source; see questions_wait_if_overlooked() */
+    bool leaves;     /* on a day that is still to come */
     int32_t last_day;
     size_t
         invalid_date; /* the column of a date of leaving that does not exist, or COLUMN_NONE */

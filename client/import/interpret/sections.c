@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sections.c - Keep a bounded list of doubtful rows, and decide about them at the end. */
+/* sections.c - Keep a list of doubtful rows, and decide about them at the end. */
 #include "client/import/interpret/sections.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unictype.h>
 #include <unistr.h>
@@ -10,9 +11,12 @@
 #include "client/import/interpret/columns.h"
 #include "client/import/interpret/stray.h"
 #include "client/import/languages/choices.h"
+#include "proto/base/array.h"
 
-#define PLAIN_MAX 64    /* rows kept although nothing marks them as headings */
-#define SUMMED_MAX 2000 /* rows whose amounts are added up */
+#define PLAIN_NOTICED                                                                          \
+    64 /* after so many sections, a row without a sign of a heading is overlooked */
+#define SINGLES_SPARE 64 /* rows with one cell may outnumber the others by about so many */
+#define SUMMED_MAX 2000  /* rows whose amounts are added up */
 #define NO_SUM UINT64_MAX
 
 static bool copy_line(struct slice text, char out[SECTION_TEXT_SIZE])
@@ -162,12 +166,25 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
 
 /* --- headings ----------------------------------------------------------------------------- */
 
-static struct section *add_section(struct sections *sections, uint64_t line)
+/* Return false if the section is not kept because there are too many. */
+static bool add_section(struct sections *sections, const struct section *section)
 {
-    if (sections->count == SECTIONS_MAX)
-        return NULL;
-    sections->list[sections->count].line = line;
-    return &sections->list[sections->count++];
+    struct section *list;
+
+    if (section->overlooked ? sections->overflowed : sections->noticed == SECTIONS_MAX)
+        return false;
+    list = array_grow(sections->list, sizeof *list, sections->count, &sections->capacity, 16);
+    if (list == NULL) {
+        sections->failed = true;
+        return true;
+    }
+    sections->list = list;
+    list[sections->count++] = *section;
+    if (!section->overlooked) {
+        sections->noticed++;
+        sections->last_noticed = section->line;
+    }
+    return true;
 }
 
 bool sections_is_about_former(const struct csv_row *row)
@@ -229,7 +246,6 @@ static bool look_at_single(struct survey *survey, const struct csv_row *row, siz
     const enum member_status status = choice_status(text);
     const bool members = vocabulary_within("about_member", text);
     struct section found = { .line = row->line, .apart = apart };
-    struct section *kept;
 
     if (memchr(text.data, '@', text.size) != NULL || !copy_line(text, found.text))
         return false;
@@ -244,12 +260,10 @@ static bool look_at_single(struct survey *survey, const struct csv_row *row, siz
     found.heading = members || status != MEMBER_NONE || vocabulary_has("former", text) ||
                     (slice_equal(text, columns_cell(row, first + 1)) &&
                      (survey->count == 2 || slice_equal(text, columns_cell(row, first + 2))));
-    if (!found.former && !found.heading && !apart && sections->count >= PLAIN_MAX)
-        return false;
+    found.overlooked =
+        !found.former && !found.heading && !apart && sections->count >= PLAIN_NOTICED;
     sections->any_former |= found.former;
-    if ((kept = add_section(sections, row->line)) != NULL)
-        *kept = found;
-    else
+    if (!add_section(sections, &found))
         sections->overflowed |= sections->any_former;
     return found.heading;
 }
@@ -292,7 +306,7 @@ bool sections_look(struct survey *survey, const struct csv_row *row)
     if (filled == 1) {
         /* In a list that has little but names, a single cell is nothing special. */
         if (survey->count == 1 ? !apart && row->line > survey->header->line
-                               : ++sections->singles > survey->rows / 2 + PLAIN_MAX)
+                               : ++sections->singles > survey->rows / 2 + SINGLES_SPARE)
             return true;
         sections->after_single = true;
         if (survey->rows > 0 && is_footer(text, apart || footer != 0))
@@ -311,9 +325,9 @@ bool sections_look(struct survey *survey, const struct csv_row *row)
     if (stray == STRAY_BELOW) {
         sections->end_line = row->line;
         (void)copy_line(text, sections->end_text);
-    } else if (stray == STRAY_HEADER && add_section(sections, row->line) != NULL) {
-        sections->list[sections->count - 1].decided = true;
-        sections->list[sections->count - 1].stray = stray;
+    } else if (stray == STRAY_HEADER) {
+        (void)add_section(
+            sections, &(struct section){ .line = row->line, .decided = true, .stray = stray });
     }
     if (stray != STRAY_NONE)
         return false;
@@ -375,41 +389,103 @@ static void ask_about_heading(struct questions *questions, const struct section 
     offer_member(questions, section->text);
 }
 
+static bool singles_are_rare(const struct survey *survey)
+{
+    return survey->sections.singles * 2 <= survey->rows + 1;
+}
+
+/* Check whether a row needs a question.  `followed` says that another section comes after it,
+ * and `inactive` that an earlier heading may still apply. */
+static bool is_doubtful(const struct survey *survey, const struct section *section,
+                        bool followed, bool inactive)
+{
+    const bool one_word = strchr(section->text, ' ') == NULL;
+    const bool rare = singles_are_rare(survey);
+    /* A heading in unknown words is no reason to doubt the end dates below it. */
+    const bool odd = section->odd && survey->sections.last_undated > section->line;
+    const bool above = section->unstated > 0 ||
+                       (followed && survey_find(survey, HOLDS_STATUS) == COLUMN_NONE) ||
+                       survey->count == 1;
+
+    return above &&
+           ((section->former && (rare || section->heading)) ||
+            (inactive && (section->heading || section->apart || one_word)) ||
+            (rare && survey->count > 1 &&
+             (survey->foreign || odd || (section->apart && !section->heading && !one_word))));
+}
+
+/* Count the rows below an overlooked section also for the section above it. */
+static void pass_up_unstated(struct sections *sections)
+{
+    uint64_t below = 0;
+
+    for (size_t i = sections->count; i-- > 0;) {
+        struct section *section = &sections->list[i];
+
+        if (section->stray == STRAY_HEADER)
+            continue;
+        section->unstated += below;
+        below = section->overlooked ? section->unstated : 0;
+    }
+}
+
+/* Let the status of each heading last until the next heading. */
+static void pass_down_status(struct sections *sections)
+{
+    for (size_t i = 0; i < sections->count; i++) {
+        struct section *section = &sections->list[i];
+
+        if (section->stray == STRAY_OTHER) {
+            section->status_overlooked = section->overlooked;
+        } else if (i > 0) {
+            section->status = sections->list[i - 1].status;
+            section->status_overlooked = sections->list[i - 1].status_overlooked;
+        }
+    }
+}
+
 static void decide_headings(struct survey *survey)
 {
     struct sections *sections = &survey->sections;
-    const bool rare = sections->singles * 2 <= survey->rows + 1;
-    bool inactive = false; /* an earlier heading may still apply */
+    bool inactive = false;         /* an earlier heading may still apply */
+    bool noticed_inactive = false; /* the same without the overlooked ones */
 
+    pass_up_unstated(sections);
     for (size_t i = 0; i < sections->count; i++) {
         struct section *section = &sections->list[i];
-        const bool one_word = strchr(section->text, ' ') == NULL;
-        /* A heading in unknown words is no reason to doubt the end dates below it. */
-        const bool odd = section->odd && sections->last_undated > section->line;
-        const bool above =
-            section->unstated > 0 ||
-            (i + 1 < sections->count && survey_find(survey, HOLDS_STATUS) == COLUMN_NONE) ||
-            survey->count == 1;
+        bool skipped = section->heading && singles_are_rare(survey);
 
         if (section->decided)
             continue;
-        if (take_answer(survey, section))
-            inactive =
-                section->stray == STRAY_NONE ? inactive : section->status > MEMBER_ACTIVE;
-        else if (sections->footer != 0 && section->line >= sections->footer)
-            continue; /* stray.c skips it */
-        else if (above && ((section->former && (rare || section->heading)) ||
-                           (inactive && (section->heading || section->apart || one_word)) ||
-                           (rare && survey->count > 1 &&
-                            (survey->foreign || odd ||
-                             (section->apart && !section->heading && !one_word))))) {
-            ask_about_heading(survey->questions, section);
-            inactive |= section->former;
-        } else if (section->heading && rare) {
-            section->decided = true;
-            section->stray = STRAY_OTHER;
+        if (take_answer(survey, section)) {
+            if (section->stray != STRAY_NONE)
+                inactive = section->status > MEMBER_ACTIVE;
+            if (section->stray != STRAY_NONE && !section->overlooked)
+                noticed_inactive = inactive;
+            continue;
         }
+        if (sections->footer != 0 && section->line >= sections->footer)
+            continue; /* stray.c skips it */
+        const bool noticed =
+            !section->overlooked &&
+            is_doubtful(survey, section, section->line < sections->last_noticed,
+                        noticed_inactive);
+
+        if (noticed || is_doubtful(survey, section, i + 1 < sections->count, inactive)) {
+            ask_about_heading(survey->questions, section);
+            if (!questions_wait_if_overlooked(survey->questions, !noticed)) {
+                inactive |= section->former;
+                noticed_inactive |= section->former;
+                continue;
+            }
+            /* Until there is an answer, the row ends a section of former members. */
+            skipped |= inactive;
+            inactive = false;
+        }
+        section->decided = skipped;
+        section->stray = skipped ? STRAY_OTHER : STRAY_NONE;
     }
+    pass_down_status(sections);
 }
 
 void sections_finish(struct survey *survey)
@@ -417,6 +493,7 @@ void sections_finish(struct survey *survey)
     struct sections *sections = &survey->sections;
     struct questions *questions = survey->questions;
 
+    questions->failed |= sections->failed;
     if (!survey->verbatim)
         decide_headings(survey);
     if (sections->total.sum && !survey->verbatim && !take_answer(survey, &sections->total)) {
@@ -452,11 +529,10 @@ void sections_finish(struct survey *survey)
 
 enum member_status sections_status(const struct sections *sections, uint64_t line)
 {
-    enum member_status status = MEMBER_NONE;
+    return sections->set_status ? survey_find_section(sections, line - 1)->status : MEMBER_NONE;
+}
 
-    for (size_t i = 0;
-         sections->set_status && i < sections->count && sections->list[i].line < line; i++)
-        if (sections->list[i].decided && sections->list[i].stray == STRAY_OTHER)
-            status = sections->list[i].status;
-    return status;
+void sections_done(struct sections *sections)
+{
+    free(sections->list);
 }

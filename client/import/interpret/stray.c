@@ -181,16 +181,14 @@ size_t stray_first_filled(const struct csv_row *row, size_t *out_filled)
 /* Get what sections.c decided about a line.  Return false if it decided nothing. */
 static bool is_decided(const struct sections *sections, uint64_t line, enum stray *out_stray)
 {
-    const struct section *found = sections->total.line == line ? &sections->total : NULL;
+    const struct section *found =
+        sections->total.line == line ? &sections->total : survey_find_section(sections, line);
 
     if (sections->end_line != 0 && line >= sections->end_line) {
         *out_stray = STRAY_BELOW;
         return true;
     }
-    for (size_t i = 0; i < sections->count && sections->list[i].line <= line; i++)
-        if (sections->list[i].line == line)
-            found = &sections->list[i];
-    if (found == NULL || !found->decided)
+    if (found->line != line || !found->decided)
         return false;
     *out_stray = found->stray;
     return true;

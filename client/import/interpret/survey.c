@@ -28,3 +28,19 @@ bool survey_counts_rows(const struct survey_column *column)
 {
     return column->steps > 0 && column->steps * 10 >= column->profile.cells * 9;
 }
+
+const struct section *survey_find_section(const struct sections *sections, uint64_t line)
+{
+    static const struct section none;
+    size_t from = 0;
+
+    for (size_t to = sections->count; from < to;) {
+        const size_t middle = (from + to) / 2;
+
+        if (sections->list[middle].line <= line)
+            from = middle + 1;
+        else
+            to = middle;
+    }
+    return from == 0 ? &none : &sections->list[from - 1];
+}

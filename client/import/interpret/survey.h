@@ -11,7 +11,7 @@
 #include "client/import/languages/headers.h"
 #include "proto/record.h"
 
-#define SECTIONS_MAX 256
+#define SECTIONS_MAX 256      /* not counting the overlooked ones */
 #define SECTION_TEXT_SIZE 120 /* a longer text is a remark */
 
 enum stray {
@@ -30,9 +30,11 @@ struct section {
     bool odd;          /* may be a heading, and its words are not known to be harmless */
     bool apart;        /* follows an empty line */
     bool sum;          /* has the sum of a column */
-    bool decided;      /* stray and status are set */
+    bool overlooked;   /* see questions_wait_if_overlooked() */
+    bool decided;      /* stray is set */
     enum stray stray;
-    enum member_status status;
+    enum member_status status; /* of the rows below it */
+    bool status_overlooked;    /* an overlooked heading gives that status */
     char text[SECTION_TEXT_SIZE];
 };
 
@@ -54,9 +56,13 @@ struct sections {
     char end_text[SECTION_TEXT_SIZE];
     size_t fewest; /* filled cells in any member's row so far */
     uint64_t sums[CSV_COLUMNS_MAX];
-    struct section total; /* the last row, if it has a sum */
+    struct section total;  /* the last row, if it has a sum */
+    bool failed;           /* memory ran out */
+    size_t noticed;        /* sections that are not overlooked */
+    uint64_t last_noticed; /* the line of the last of them */
     size_t count;
-    struct section list[SECTIONS_MAX];
+    size_t capacity;
+    struct section *list; /* in the order of the lines */
 };
 
 /* A column's presumed content, and counts of the cells that support each interpretation. */
@@ -106,6 +112,8 @@ struct survey {
     struct survey_column column[CSV_COLUMNS_MAX];
 };
 
+/* Return the last section that begins on or above this line, or else a zeroed one. */
+const struct section *survey_find_section(const struct sections *sections, uint64_t line);
 /* Find the column with this content.  Return COLUMN_NONE if there is none. */
 size_t survey_find(const struct survey *survey, enum column_holds holds);
 bool survey_has(const struct survey *survey, enum column_holds holds);

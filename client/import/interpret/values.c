@@ -166,8 +166,10 @@ enum status values_new(const struct csv_row *header, const struct column_map *ma
 
 void values_free(struct values **values)
 {
-    if (*values != NULL)
+    if (*values != NULL) {
         date_counts_free((*values)->dates);
+        sections_done(&(*values)->survey.sections);
+    }
     vocabulary_prefer(0);
     free(*values);
     *values = NULL;

@@ -452,6 +452,8 @@ static void read_row_status(struct values *values, const struct csv_row *row)
         values->row_status = row_status_read(&values->status_columns, row);
         remarks_read(&values->remarks, values->dates, row, values->telling,
                      &values->row_status);
+        values->row_status.overlooked |=
+            survey_find_section(&values->survey.sections, row->line)->status_overlooked;
     }
     if (values->telling && values->row_status.status == MEMBER_LEFT)
         deceased_tell(&values->status_columns, row);

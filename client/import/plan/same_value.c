@@ -71,7 +71,7 @@ static void count(struct same_values *values, const struct import *import,
                    change->text.size == 0 ? "" : (const char *)change->text.data);
 }
 
-void same_value_count(struct same_values *values, const struct import *import)
+void same_value_count(struct same_values *values, const struct import *import, bool with_status)
 {
     const struct plan *plan = &import->plan;
 
@@ -81,6 +81,8 @@ void same_value_count(struct same_values *values, const struct import *import)
         struct plan_change change = plan->changes[i];
         const size_t from = values_source(import->row_values, change.column);
 
+        if (change.column == import->columns.status && !with_status)
+            continue;
         /* A mirror reads an empty status as "active". */
         if (change.column == import->columns.status && from != COLUMN_NONE && plan->mirrors &&
             columns_cell(import->file_row, from).size == 0 &&

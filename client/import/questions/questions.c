@@ -176,6 +176,14 @@ void questions_wait_if(struct questions *questions, bool waits)
         questions_only_rejects(questions);
 }
 
+bool questions_wait_if_overlooked(struct questions *questions, bool overlooked)
+{
+    const bool waits = overlooked && questions->unattended;
+
+    questions_wait_if(questions, waits);
+    return waits;
+}
+
 /* --- going on regardless ------------------------------------------------------------------ */
 
 const char *questions_fingerprint(struct questions *questions)

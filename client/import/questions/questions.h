@@ -64,6 +64,10 @@ void questions_choice_accept(struct questions *questions, const char *label);
 void questions_only_rejects(struct questions *questions);
 /* If `waits` is set, let the import go on, also a source's.  The node reports the question. */
 void questions_wait_if(struct questions *questions, bool waits);
+/* Let the question wait in an unattended import if it is about something `overlooked`.  That is
+ * a finding so far into a long list that released versions import the list without noticing it,
+ * and such an import must not begin to stop.  Return whether the question waits. */
+bool questions_wait_if_overlooked(struct questions *questions, bool overlooked);
 
 /* Check whether the user has chosen to go on despite the question with this code. */
 bool questions_accepted(struct questions *questions, const struct column_map *map,

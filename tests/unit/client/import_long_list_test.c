@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* import_long_list_test.c - Check that the end of a long list is read like its beginning.
+ *
+ * What is found there stops only an import that a person runs. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "client/import/interpret/values.h"
+#include "import_fixture.h"
+
+#define LINES_MAX 2100
+#define TEXT_SIZE 4096
+
+enum runner { BY_PERSON, UNATTENDED };
+
+static char lines[LINES_MAX][80];
+static size_t line_count;
+
+/* The result of read_list(). */
+static char asked[TEXT_SIZE];     /* "?code" for a question that stops, "~code" if it waits */
+static char cells[LINES_MAX][32]; /* "skipped" for a row that is no member */
+
+__attribute__((format(printf, 1, 2))) static void add(const char *format, ...)
+{
+    va_list arguments;
+
+    assert_true(line_count < LINES_MAX);
+    va_start(arguments, format);
+    (void)vsnprintf(lines[line_count++], sizeof lines[0], format, arguments);
+    va_end(arguments);
+}
+
+static void begin(const char *header)
+{
+    line_count = 0;
+    add("%s", header);
+}
+
+/* Return another word for each number.  The word is valid until the next call. */
+static const char *word(int number)
+{
+    static char text[8];
+
+    (void)snprintf(text, sizeof text, "Z%c%cu", 'a' + number / 26 % 26, 'a' + number % 26);
+    return text;
+}
+
+static void add_member(const char *rest)
+{
+    add("Ana %s|a%zu@x.org|%s", word((int)line_count), line_count, rest);
+}
+
+static void note_cell(struct values *values, const struct csv_row *row, const char *field)
+{
+    const struct csv_row *header = values_header(values);
+    char *cell = cells[row->line - 1];
+
+    row = values_row(values, row);
+    for (size_t i = 0; i < header->count; i++)
+        if (slice_is_text(header->cells[i], field))
+            assert_true(slice_copy_text(row->cells[i], cell, sizeof cells[0]));
+    if (values_stray(values) != STRAY_NONE)
+        (void)snprintf(cell, sizeof cells[0], "skipped");
+}
+
+static void note_questions(const json_t *list)
+{
+    asked[0] = '\0';
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *question = json_array_get(list, i);
+        char text[64];
+
+        (void)snprintf(text, sizeof text, "%c%s",
+                       json_is_true(json_object_get(question, "waits")) &&
+                               json_is_false(json_object_get(question, "blocking"))
+                           ? '~'
+                           : '?',
+                       json_string_value(json_object_get(question, "code")));
+        if (strstr(asked, text) == NULL)
+            (void)snprintf(asked + strlen(asked), sizeof asked - strlen(asked), "%s", text);
+    }
+}
+
+static void read_list(enum runner runner, const char *answers, const char *field)
+{
+    static struct column_map map;
+    struct questions questions = { .unattended = runner == UNATTENDED };
+    struct notices notices = { 0 };
+    struct values_question question;
+    char reason[MAP_REASON_SIZE];
+    struct values *values = NULL;
+    struct csv_row header;
+    struct csv_row row;
+
+    memset(cells, 0, sizeof cells);
+    make_row(lines[0], 1, &header);
+    assert_int_equal(map_read(slice_of_text(answers), &map, reason), OK);
+    assert_int_equal(values_new(&header, &map, DATES_UNDECIDED, &notices, &questions, &values),
+                     OK);
+    for (size_t i = 1; i < line_count; i++) {
+        make_row(lines[i], i + 1, &row);
+        values_look(values, &row);
+    }
+    assert_int_equal(values_decide(values, &question), OK);
+    for (size_t i = 1; i < line_count && !questions_block(&questions); i++) {
+        make_row(lines[i], i + 1, &row);
+        note_cell(values, &row, field);
+    }
+    note_questions(questions.list);
+    questions_done(&questions);
+    notices_done(&notices);
+    values_free(&values);
+}
+
+static const char *from_end(size_t rows)
+{
+    return cells[line_count - 1 - rows];
+}
+
+/* Make a list of towns with current and former members, and answer for the first towns. */
+static const char *make_towns(int count, int answered)
+{
+    static char answers[TEXT_SIZE];
+
+    begin("name|email|country");
+    (void)snprintf(answers, sizeof answers, "left = Former members\n");
+    for (int town = 0; town < count; town++) {
+        add("%s||", word(town));
+        for (int i = 0; i < 3; i++)
+            add_member("FR");
+        add("Former members||");
+        add_member("FR");
+        if (town < answered)
+            (void)snprintf(answers + strlen(answers), sizeof answers - strlen(answers),
+                           "empty = %s\n", word(town));
+    }
+    return answers;
+}
+
+static void test_headings(void **state)
+{
+    (void)state;
+    read_list(BY_PERSON, make_towns(85, 85), "status");
+    assert_string_equal(asked, "");
+    assert_string_equal(from_end(2), "");
+    assert_string_equal(from_end(0), "left");
+    read_list(BY_PERSON, make_towns(85, 32), "status");
+    assert_string_equal(asked, "?section-heading");
+    read_list(UNATTENDED, make_towns(85, 31), "status");
+    assert_non_null(strstr(asked, "?section-heading"));
+
+    /* The towns do not count toward the limit of the question "many-headings". */
+    read_list(UNATTENDED, make_towns(200, 32), "status");
+    assert_string_equal(asked, "~section-heading");
+    assert_string_equal(from_end(5), "skipped");
+    assert_string_equal(from_end(2), "");
+    assert_string_equal(from_end(0), "left");
+}
+
+static void test_heading_after_bare_names(void **state)
+{
+    (void)state;
+    begin("name|email|country");
+    for (int i = 0; i < 300; i++) {
+        add_member("FR");
+        add_member("FR");
+        add("Bo %s||", word(i));
+    }
+    add("Zorkit||");
+    add_member("FR");
+    read_list(UNATTENDED, "left = Zorkit", "status");
+    assert_string_equal(asked, "");
+    assert_string_equal(from_end(0), "left");
+
+    /* Only bare names follow this heading. */
+    add("Former members||");
+    add("Bo Roy||");
+    read_list(UNATTENDED, "empty = Zorkit", "status");
+    assert_string_equal(asked, "~section-heading");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_headings),
+        cmocka_unit_test(test_heading_after_bare_names),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
