@@ -15,8 +15,8 @@
 
 #define PLAIN_NOTICED                                                                          \
     64 /* after so many sections, a row without a sign of a heading is overlooked */
-#define SINGLES_SPARE 64 /* rows with one cell may outnumber the others by about so many */
-#define SUMMED_MAX 2000  /* rows whose amounts are added up */
+#define SINGLES_SPARE 64   /* rows with one cell may outnumber the others by about so many */
+#define TOTAL_NOTICED 2000 /* a total below so many rows is overlooked */
 #define NO_SUM UINT64_MAX
 
 static bool copy_line(struct slice text, char out[SECTION_TEXT_SIZE])
@@ -159,6 +159,7 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
         copy_line(first, sections->total.text)) {
         sections->total.line = row->line;
         sections->total.sum = true;
+        sections->total.overlooked = survey->rows >= TOTAL_NOTICED;
     }
     if (sections->fewest == 0 || filled < sections->fewest)
         sections->fewest = filled;
@@ -332,8 +333,7 @@ bool sections_look(struct survey *survey, const struct csv_row *row)
     if (stray != STRAY_NONE)
         return false;
     sections->total.sum = false;
-    if (survey->rows < SUMMED_MAX)
-        look_for_sum(survey, row, text);
+    look_for_sum(survey, row, text);
     if (sections->count > 0 && columns_cell(row, survey_find(survey, HOLDS_EXPIRES)).size == 0)
         sections->last_undated = row->line;
     for (size_t i = sections->count; i-- > 0;)
@@ -503,6 +503,10 @@ void sections_finish(struct survey *survey)
         questions_choice(questions, "empty", slice_of_text(sections->total.text),
                          "A total. Skip the row");
         offer_member(questions, sections->total.text);
+        if (questions_wait_if_overlooked(questions, sections->total.overlooked)) {
+            sections->total.decided = true;
+            sections->total.stray = STRAY_OTHER;
+        }
     }
     if (sections->overflowed && !questions_accepted(questions, survey->map, "many-headings")) {
         questions_add(questions, "many-headings", SLICE_NONE,

@@ -184,11 +184,37 @@ static void test_heading_after_bare_names(void **state)
     assert_string_equal(asked, "~section-heading");
 }
 
+static void make_total(int members)
+{
+    begin("name|email|Fee");
+    for (int i = 0; i < members; i++)
+        add_member("10");
+    add("Yhteensa||%d", members * 10);
+}
+
+static void test_total(void **state)
+{
+    (void)state;
+    make_total(1999);
+    read_list(UNATTENDED, "no_payments = Fee", "name");
+    assert_string_equal(asked, "?total-row");
+    make_total(2000);
+    read_list(BY_PERSON, "no_payments = Fee", "name");
+    assert_string_equal(asked, "?total-row");
+    read_list(UNATTENDED, "no_payments = Fee", "name");
+    assert_string_equal(asked, "~total-row");
+    assert_string_equal(from_end(0), "skipped");
+    read_list(UNATTENDED, "no_payments = Fee\nempty = Yhteensa", "name");
+    assert_string_equal(asked, "");
+    assert_string_equal(from_end(0), "skipped");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_headings),
         cmocka_unit_test(test_heading_after_bare_names),
+        cmocka_unit_test(test_total),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
