@@ -308,6 +308,20 @@ def test_guards():
         runs(node, "--accept", "missing", removed=7)
 
 
+def test_most_lapse_far_down_a_list():
+    """Released versions overlook these rows, so their answer must not stop a script."""
+    with Federation() as f:
+        rows = [{"name": "%s %s" % (FIRST[i % 8], LAST[i // 8]), "email": "m%d@example.org" % i,
+                 "Paid": "%d.50" % (20 + i)} for i in range(70)]
+        options = ("--apply", "--answer", "paid = Paid", "--answer", "lapsed = 0 in Paid")
+        load(f.hq, rows, *options)
+        unpaid = [{**row, "Paid": "0"} for row in rows]
+        stopped = load(f.hq, rows[:30] + unpaid[30:], *options, status=(1,))
+        check("most-lapse" in stopped["stderr"], stopped)
+        check("most-lapse" in codes(load(f.hq, rows[:32] + unpaid[32:], *options)), "a notice")
+        check(sum(x["status"] == "lapsed" for x in members(f.hq)) == 38, "the answer applies")
+
+
 def test_broken_lists():
     with Federation() as f, ListServer() as server:
         node, rows = f.hq, roster(20, status="left", phone="")
@@ -386,5 +400,6 @@ if __name__ == "__main__":
     main(test_random_histories, test_who_keeps_a_record,
          test_only_the_lists_own_unsubscription_ends, test_who_stays_and_who_stays_out,
          test_a_second_record_from_a_join_form_changes_nothing, test_guards,
+         test_most_lapse_far_down_a_list,
          test_broken_lists, test_the_last_notice_is_withdrawn, test_a_new_property_of_a_vcard,
          test_an_update_ends_outdated_facts)

@@ -454,6 +454,17 @@ void row_status_decide(struct status_columns *columns, const struct reading *rea
         check_file_name(columns);
 }
 
+void row_status_decide_rest(struct status_columns *columns, bool has_status)
+{
+    for (size_t i = 0; i < columns->count; i++) {
+        if (!columns->reading->survey->column[columns->column[i].at].rest_has_status)
+            continue;
+        columns->overlooked |= columns->status_for_new || !(columns->sets_status || has_status);
+        columns->sets_status = true;
+        columns->status_for_new = false;
+    }
+}
+
 /* --- rows --------------------------------------------------------------------------------- */
 
 static bool read_day(const struct status_columns *columns, const struct csv_row *row, size_t at,
@@ -667,6 +678,7 @@ static struct slice find_open_category(struct status_columns *columns,
 struct row_status row_status_read(struct status_columns *columns, const struct csv_row *row)
 {
     struct row_status result = { .no_mail = columns->no_mail_for_all,
+                                 .overlooked = columns->overlooked,
                                  .invalid_date = COLUMN_NONE };
     struct status_column *denying = NULL;
     bool stated = false;

@@ -26,6 +26,8 @@ struct status_columns {
     bool sets_expires;
     bool sets_kind;
     bool status_for_new; /* the status is a guess and applies only to new members */
+    bool
+        overlooked; /* only uncounted values set a status; see questions_wait_if_overlooked() */
     size_t count;
     struct status_column column[CSV_COLUMNS_MAX];
 };
@@ -35,6 +37,9 @@ void row_status_settle_on_hold(struct survey *survey);
 /* Judge the values of the columns.  reading and dates must stay valid. */
 void row_status_decide(struct status_columns *columns, const struct reading *reading,
                        const struct date_columns *dates);
+/* Let the values that were not counted set a status too.  Call this last.  `has_status` says
+ * that the rows get a status for a reason other than their columns. */
+void row_status_decide_rest(struct status_columns *columns, bool has_status);
 
 struct row_status {
     enum member_status status;  /* MEMBER_NONE: the row does not set one */

@@ -221,6 +221,26 @@ static void count_values(struct values *values, const struct csv_row *row)
     }
 }
 
+/* Note what the row's cells say in the columns that have more values than were counted. */
+static void look_at_rest(struct values *values, const struct csv_row *row)
+{
+    for (size_t i = 0; i < values->survey.count; i++) {
+        struct survey_column *column = &values->survey.column[i];
+
+        if (!values->distinct[i].incomplete)
+            continue;
+        if (column->holds == HOLDS_PAID && !column->rest_has_status) {
+            const struct meaning_column kind = { .holds = HOLDS_PAID,
+                                                 .name = columns_cell(values->header, i),
+                                                 .map = values->map };
+            const struct slice text = columns_cell(row, i);
+
+            column->rest_has_status =
+                text.size > 0 && meaning_in_map(&kind, text).status != MEMBER_NONE;
+        }
+    }
+}
+
 const struct csv_row *values_hide_secrets(struct values *values, const struct csv_row *row)
 {
     return secrets_hide(&values->survey, row, &values->without_secrets);
@@ -235,6 +255,7 @@ void values_look(struct values *values, const struct csv_row *row)
     if (!look_at_row(&values->survey, row))
         return;
     count_values(values, row);
+    look_at_rest(values, row);
     remarks_look(&values->remarks, row);
     date_counts_look(values->dates, row);
 }
@@ -316,6 +337,8 @@ enum status values_decide(struct values *values, struct values_question *out_que
     values->status_columns.sets_mail |= values->remarks.sets_mail;
     values->status_columns.sets_status |= values->remarks.sets_status;
     values->status_columns.status_for_new &= !values->remarks.sets_status;
+    row_status_decide_rest(&values->status_columns,
+                           survey->sections.set_status || values->wants_status);
     countries_check_states(&values->reading);
     /* A list of unsubscribed addresses needs no names. */
     if (!derive(&values->layout,

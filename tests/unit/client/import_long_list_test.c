@@ -209,12 +209,30 @@ static void test_total(void **state)
     assert_string_equal(from_end(0), "skipped");
 }
 
+static void test_unpaid_after_many_amounts(void **state)
+{
+    char amount[16];
+
+    (void)state;
+    begin("name|email|Paid");
+    for (int i = 0; i < 40; i++) {
+        (void)snprintf(amount, sizeof amount, "%d.50", 20 + i);
+        add_member(amount);
+    }
+    add_member("0");
+    read_list(UNATTENDED, "paid = Paid\nlapsed = 0 in Paid", "status");
+    assert_string_equal(asked, "");
+    assert_string_equal(from_end(1), "");
+    assert_string_equal(from_end(0), "lapsed");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_headings),
         cmocka_unit_test(test_heading_after_bare_names),
         cmocka_unit_test(test_total),
+        cmocka_unit_test(test_unpaid_after_many_amounts),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
