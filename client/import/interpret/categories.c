@@ -83,32 +83,51 @@ enum member_kind categories_kind(const struct status_column *column, struct slic
     return kind == KIND_NONE && value.size > 0 ? KIND_INDIVIDUAL : kind;
 }
 
-bool categories_judge_kinds(const struct reading *reading, struct status_column *column)
+/* Ask about a value that sounds like organizations or affiliates.  Return whether it does. */
+static bool ask_kind(const struct reading *reading, const struct status_column *column,
+                     struct slice value, const struct meaning *meaning)
 {
-    const struct distinct *values = &reading->values[column->at];
     struct questions *questions = reading->questions;
     char phrase[MEANING_PHRASE_SIZE];
 
+    if (meaning->status > MEMBER_ACTIVE ||
+        survey_find(reading->survey, HOLDS_KIND) != COLUMN_NONE ||
+        !((vocabulary_begins("kind.organization", value) && !seems_no_member(value)) ||
+          vocabulary_begins("kind.affiliate", value)) ||
+        meaning_kind(&column->kind, value) != KIND_NONE)
+        return false;
+    questions_add(questions, "which-kind", column->kind.name,
+                  "Column \"%.*s\" has the value \"%.*s\". What kind of members are these?",
+                  READING_TEXT(column->kind.name), READING_TEXT(value));
+    offer_kinds(questions, column, value);
+    questions_choice(questions, "individual", meaning_phrase(&column->kind, value, phrase),
+                     "\"%.*s\" are people", READING_TEXT(value));
+    questions_wait_if(questions, questions->established);
+    return true;
+}
+
+bool categories_judge_kinds(const struct reading *reading, struct status_column *column)
+{
+    const struct distinct *values = &reading->values[column->at];
+
     if (column->kind.holds != HOLDS_CATEGORY)
         return false;
-    for (size_t i = 0;
-         i < values->count && survey_find(reading->survey, HOLDS_KIND) == COLUMN_NONE; i++) {
-        const struct slice value = distinct_text(values, i);
-
-        if (meaning_kind(&column->kind, value) != KIND_NONE ||
-            column->meanings[i].status > MEMBER_ACTIVE ||
-            !((vocabulary_begins("kind.organization", value) && !seems_no_member(value)) ||
-              vocabulary_begins("kind.affiliate", value)))
-            continue;
-        questions_add(questions, "which-kind", column->kind.name,
-                      "Column \"%.*s\" has the value \"%.*s\". What kind of members are these?",
-                      READING_TEXT(column->kind.name), READING_TEXT(value));
-        offer_kinds(questions, column, value);
-        questions_choice(questions, "individual", meaning_phrase(&column->kind, value, phrase),
-                         "\"%.*s\" are people", READING_TEXT(value));
-        questions_wait_if(questions, questions->established);
-    }
+    for (size_t i = 0; i < values->count; i++)
+        (void)ask_kind(reading, column, distinct_text(values, i), &column->meanings[i]);
     return column->gives_kind = map_explains(reading->map, column->kind.name, MAP_KIND);
+}
+
+void categories_judge_uncounted(const struct reading *reading,
+                                const struct status_column *column, struct slice value,
+                                const struct meaning *meaning, struct distinct *asked)
+{
+    /* A map line cannot give a kind to a longer value. */
+    if (column->kind.holds != HOLDS_CATEGORY || value.size > DISTINCT_TEXT_MAX ||
+        asked->incomplete || distinct_find(asked, value) < DISTINCT_MAX ||
+        !ask_kind(reading, column, value, meaning))
+        return;
+    distinct_add(asked, value);
+    (void)questions_wait_if_overlooked(reading->questions, true);
 }
 
 /* Programs that read only the notices learn of the question there. */

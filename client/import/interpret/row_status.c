@@ -542,9 +542,8 @@ static bool is_stated_elsewhere(const struct status_columns *columns,
     return false;
 }
 
-static struct meaning read_cell(const struct status_columns *columns,
-                                struct status_column *column, const struct csv_row *row,
-                                struct row_status *result)
+static struct meaning read_cell(struct status_columns *columns, struct status_column *column,
+                                const struct csv_row *row, struct row_status *result)
 {
     const struct slice text = columns_cell(row, column->at);
     struct meaning meaning;
@@ -563,6 +562,7 @@ static struct meaning read_cell(const struct status_columns *columns,
     if ((index = distinct_find(&columns->reading->values[column->at], text)) < DISTINCT_MAX)
         return column->meanings[index];
     meaning = meaning_of(&column->kind, text);
+    categories_judge_uncounted(columns->reading, column, text, &meaning, &columns->asked_kinds);
     if (!meaning.understood && !column->asked && may_ask(columns, column)) {
         column->asked = true;
         ask_value(columns, column, text);

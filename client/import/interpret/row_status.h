@@ -28,6 +28,7 @@ struct status_columns {
     bool status_for_new; /* the status is a guess and applies only to new members */
     bool
         overlooked; /* only uncounted values set a status; see questions_wait_if_overlooked() */
+    struct distinct asked_kinds;
     size_t count;
     struct status_column column[CSV_COLUMNS_MAX];
 };

@@ -52,7 +52,10 @@ static const char *word(int number)
 
 static void add_member(const char *rest)
 {
-    add("Ana %s|a%zu@x.org|%s", word((int)line_count), line_count, rest);
+    char copy[sizeof lines[0]]; /* rest may be a word() */
+
+    (void)snprintf(copy, sizeof copy, "%s", rest);
+    add("Ana %s|a%zu@x.org|%s", word((int)line_count), line_count, copy);
 }
 
 static void note_cell(struct values *values, const struct csv_row *row, const char *field)
@@ -226,6 +229,22 @@ static void test_unpaid_after_many_amounts(void **state)
     assert_string_equal(from_end(0), "lapsed");
 }
 
+static void test_kind_after_many_categories(void **state)
+{
+    (void)state;
+    begin("name|email|Category");
+    for (int i = 0; i < 32; i++)
+        add_member(word(i));
+    add_member("Corporate");
+    read_list(BY_PERSON, "", "kind");
+    assert_string_equal(asked, "?which-kind");
+    read_list(UNATTENDED, "", "kind");
+    assert_string_equal(asked, "~which-kind");
+    read_list(BY_PERSON, "organization = Corporate in Category", "kind");
+    assert_string_equal(asked, "");
+    assert_string_equal(from_end(0), "organization");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -233,6 +252,7 @@ int main(void)
         cmocka_unit_test(test_heading_after_bare_names),
         cmocka_unit_test(test_total),
         cmocka_unit_test(test_unpaid_after_many_amounts),
+        cmocka_unit_test(test_kind_after_many_categories),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
