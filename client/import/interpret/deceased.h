@@ -11,6 +11,8 @@
 /* The custom field for the word, since the column of statuses is not kept. */
 #define DECEASED_FIELD "Reason for leaving"
 
+/* Check whether a text is a word such as "deceased". */
+bool deceased_is_word(struct slice text);
 /* Check whether a status says that someone has died, and the file has no such column. */
 bool deceased_needs_field(const struct reading *reading);
 /* Return the row's status as written if it says so, or else an empty text. */

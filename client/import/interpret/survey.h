@@ -80,6 +80,7 @@ struct survey_column {
     bool asked;              /* a question about it is open */
     /* What the values say that did not fit into the column's struct distinct. */
     bool rest_has_status; /* by an answer about who has paid */
+    bool rest_has_deceased;
     struct profile profile;
     uint64_t steps;       /* cells that continue the count 1, 2, 3 */
     uint64_t last_number; /* in that count */

@@ -229,6 +229,8 @@ static void look_at_rest(struct values *values, const struct csv_row *row)
 
         if (!values->distinct[i].incomplete)
             continue;
+        if (column->holds == HOLDS_STATUS || column->spare == HOLDS_STATUS)
+            column->rest_has_deceased |= deceased_is_word(columns_cell(row, i));
         if (column->holds == HOLDS_PAID && !column->rest_has_status) {
             const struct meaning_column kind = { .holds = HOLDS_PAID,
                                                  .name = columns_cell(values->header, i),

@@ -245,6 +245,23 @@ static void test_kind_after_many_categories(void **state)
     assert_string_equal(from_end(0), "organization");
 }
 
+static void test_deceased_after_many_statuses(void **state)
+{
+    char answers[TEXT_SIZE] = "status = Status\n";
+
+    (void)state;
+    begin("name|email|Status");
+    for (int i = 0; i < 32; i++) {
+        add_member(word(i));
+        (void)snprintf(answers + strlen(answers), sizeof answers - strlen(answers),
+                       "active = %s\n", word(i));
+    }
+    add_member("Deceased");
+    read_list(UNATTENDED, answers, "Reason for leaving");
+    assert_string_equal(asked, "");
+    assert_string_equal(from_end(0), "Deceased");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -253,6 +270,7 @@ int main(void)
         cmocka_unit_test(test_total),
         cmocka_unit_test(test_unpaid_after_many_amounts),
         cmocka_unit_test(test_kind_after_many_categories),
+        cmocka_unit_test(test_deceased_after_many_statuses),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
