@@ -12,6 +12,7 @@ from terminal_test import Terminal
 
 NAMES = ["Ann Abel", "Bob Ito", "Cid Roy"]
 GRADES = ["member_class = Tariff", "class student = Schüler", "class none = Voll"]
+WORDS = ["Z%s%su" % (first, second) for first in "aeiou" for second in "bdklmnr"]
 
 
 def listed(header, *values):
@@ -123,10 +124,23 @@ def check_consent_copy(node):
     check(stored(node, "Newsletter") == ["yes", "no", "no"], "a field in use stays current")
 
 
+def with_many_words(header, words):
+    return "Name,Email,%s\n" % header + "".join(
+        "Eva %s,e%d@example.org,%s\n" % (WORDS[at], at, word) for at, word in enumerate(words))
+
+
+def check_column_of_many_words(node, page):
+    for words in (WORDS, ["Oak", "Elm", "Oak", "Elm and " * 30]):
+        text = with_many_words("Tariff", words)
+        check("no-class-column" in codes(give(node, text, options=()), "notices"), words)
+        check(codes(page.send_list(text.encode())[1]) == ["which-class"], words)
+
+
 def test_classes():
     with Federation() as f, page_of(f.hq) as page:
         page.enter()
         f.hq.ctl("classes", "set", "student=no-vote", "senior=vote")
+        check_column_of_many_words(f.hq, page)
         check_map(f.hq, page)
         check_export(f.hq, page)
         check_terminal(f.hq)

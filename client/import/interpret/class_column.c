@@ -103,7 +103,7 @@ void class_column_offer(const struct reading *reading, size_t at)
                                                class_of(reading, distinct_text(words, i))));
 }
 
-/* Check for a column of few words that has no standard field. */
+/* Check for a column of words that has no standard field. */
 static bool is_candidate(const struct reading *reading, size_t at)
 {
     const struct survey_column *column = &reading->survey->column[at];
@@ -112,8 +112,7 @@ static bool is_candidate(const struct reading *reading, size_t at)
             (column->holds == HOLDS_OWN && !column->reasons && column->spare == HOLDS_OWN &&
              profile_mostly(&column->profile, SHAPE_WORDS) &&
              !profile_mostly(&column->profile, SHAPE_ANSWER))) &&
-           at != reading->chapters_at && reading->values[at].count > 0 &&
-           !reading->values[at].incomplete;
+           at != reading->chapters_at && reading->values[at].count > 0;
 }
 
 bool class_column_ask(const struct reading *reading, bool by_person)
