@@ -136,11 +136,19 @@ def check_column_of_many_words(node, page):
         check(codes(page.send_list(text.encode())[1]) == ["which-class"], words)
 
 
+def check_unknown_word_after_many(node):
+    result = give(node, with_many_words("Member Class", WORDS[:33] + WORDS[32:33]),
+                  *("class student = " + word for word in WORDS[:32]), options=())
+    check([(x["code"], x["samples"], x["waits"]) for x in result.get("questions", [])] ==
+          [("unknown-class", [WORDS[32]], True)] and result["rejected"] == 0, result)
+
+
 def test_classes():
     with Federation() as f, page_of(f.hq) as page:
         page.enter()
         f.hq.ctl("classes", "set", "student=no-vote", "senior=vote")
         check_column_of_many_words(f.hq, page)
+        check_unknown_word_after_many(f.hq)
         check_map(f.hq, page)
         check_export(f.hq, page)
         check_terminal(f.hq)

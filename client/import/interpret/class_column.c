@@ -121,15 +121,6 @@ bool class_column_ask(const struct reading *reading, bool by_person)
     bool any = false;
     bool likely = by_person;
 
-    for (size_t i = 0;
-         class_column_skips_unknown(reading) && i < reading->values[reading->class_at].count;
-         i++) {
-        const struct slice word = distinct_text(&reading->values[reading->class_at], i);
-
-        if (class_of(reading, word) == NULL)
-            class_column_ask_word(reading, word, &(struct distinct){ 0 });
-    }
-
     for (size_t i = 0; i < reading->survey->count; i++) {
         any |= is_candidate(reading, i);
         likely |= reading->survey->column[i].holds == HOLDS_CATEGORY;

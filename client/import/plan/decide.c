@@ -507,7 +507,7 @@ static void count_row(struct import *import, struct checks *checks, const struct
     counts->same += action == PLAN_SAME;
     new_links_note(checks->applicants, import, member);
     row_notes_count(&checks->notes, import, row, verdict, member);
-    if (action == PLAN_REJECT && import->plan.unknown_class)
+    if (import->plan.unknown_class)
         class_column_ask_word(
             values_reading(import->row_values),
             columns_cell(import->file_row, values_reading(import->row_values)->class_at),

@@ -198,8 +198,10 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
     if (old.size > 0 && (slice_equal(text, old) || (!copies && number_was_cut(old, text))))
         return true;
     if (text.size > 0 && (objection = plan_objection(column, text)) != NULL) {
-        if (column->skips_unknown)
+        if (column->skips_unknown) {
+            plan->unknown_class = true;
             return true;
+        }
         reject(plan, column->label[0] == '\0' ? column->name : column->label, objection);
         plan->unknown_class = column->classes != NULL;
         plan->unknown_chapter = check_chapters(column, text) == NOT_FOUND;
@@ -375,6 +377,7 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
     plan->status = SLICE_NONE;
     plan->expires = SLICE_NONE;
     plan->kept_joined = false;
+    plan->unknown_class = false;
     plan->loss =
         old != NULL && mode == PLAN_UPDATE ? loss_of(columns, row, plan) : PAID_TIME_SAFE;
     plan->kept_expires = paid_time_stays(plan->loss, plan->age);

@@ -51,7 +51,7 @@ struct plan {
     bool kept_joined; /* the row's join date is ignored, because it is later */
     enum paid_time_loss loss;
     bool kept_expires;    /* the row's status and end date are ignored, because of that loss */
-    bool unknown_class;   /* the row is rejected because its class is not declared */
+    bool unknown_class;   /* the row's class is not declared, so it or the row is left out */
     bool unknown_chapter; /* or because it applies to an unknown chapter */
     bool unknown_word;    /* either of these, or because its status or country is not known */
     enum plan_action action;
