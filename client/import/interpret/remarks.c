@@ -22,7 +22,9 @@
 
 static bool contains(struct slice text, const char *part)
 {
-    return memmem(text.data, text.size, part, strlen(part)) != NULL;
+    /* memchr() is much faster, and rules out most texts. */
+    return memchr(text.data, part[0], text.size) != NULL &&
+           memmem(text.data, text.size, part, strlen(part)) != NULL;
 }
 
 /* Recognize "left" and "left in May 2020", but not "left a message". */
@@ -50,12 +52,14 @@ static size_t next_word(struct slice text, size_t at)
     return at < text.size ? at : text.size;
 }
 
-static unsigned search(struct slice text, bool free_text)
+static unsigned search(const struct remarks *remarks, struct slice text, bool free_text)
 {
     unsigned found = 0;
 
     if (contains(text, "†") || contains(text, "✝") || (free_text && is_bare_status(text)))
         found = REMARK_LEFT;
+    if (vocabulary_sieve_rules_out(&remarks->sieve, text))
+        return found;
     for (size_t from = 0, to = 0; to < text.size; from = next_word(text, from + PIECE_SIZE)) {
         struct slice piece;
 
@@ -79,7 +83,7 @@ static unsigned suggests(struct remarks *remarks, struct slice text, bool free_t
         hash = fnv_add_byte(hash, text_is_digit(text.data[i]) ? '0' : text.data[i]);
     entry = &remarks->cache[fnv_fold(hash) % REMARKS_CACHE_SIZE];
     if ((*entry | REMARK_BITS) != (hash | REMARK_BITS))
-        *entry = (hash & ~REMARK_BITS) | search(text, free_text);
+        *entry = (hash & ~REMARK_BITS) | search(remarks, text, free_text);
     return (unsigned)(*entry & REMARK_BITS);
 }
 
@@ -104,6 +108,10 @@ void remarks_begin(struct remarks *remarks, const struct reading *reading)
     const struct survey *survey = reading->survey;
 
     remarks->reading = reading;
+    /* search() finds nothing without a word of these lists. */
+    vocabulary_sieve_add(&remarks->sieve, "remark_left");
+    vocabulary_sieve_add(&remarks->sieve, "remark_no_mail");
+    vocabulary_sieve_add(&remarks->sieve, "column.email");
     for (size_t i = 0; i < survey->count; i++) {
         const struct survey_column *column = &survey->column[i];
         const bool notes = column->holds == HOLDS_NOTES || column->spare == HOLDS_NOTES;
@@ -118,7 +126,7 @@ void remarks_begin(struct remarks *remarks, const struct reading *reading)
 }
 
 /* Return what a cell suggests.  Skip what would be slow to search and is no remark: plain
- * names, e-mail addresses, and columns such as the street that differ in every row. */
+ * names and e-mail addresses. */
 static unsigned read_cell(struct remarks *remarks, size_t at, struct slice text)
 {
     const struct survey_column *column = &remarks->reading->survey->column[at];
@@ -137,8 +145,7 @@ static unsigned read_cell(struct remarks *remarks, size_t at, struct slice text)
                    ? 0
                    : suggests(remarks, slice_of(text.data + i, text.size - i), false);
     }
-    if ((!free_text && !remarks->column[at].found &&
-         column->profile.values == PROFILE_VALUES) ||
+    if ((!free_text && vocabulary_sieve_rules_out_ascii(&remarks->sieve, text)) ||
         (memchr(text.data, '@', text.size) != NULL &&
          memchr(text.data, ' ', text.size) == NULL))
         return 0;
@@ -165,10 +172,15 @@ static struct meaning explained(const struct reading *reading, size_t at, struct
 void remarks_look(struct remarks *remarks, const struct csv_row *row)
 {
     for (size_t i = 0; i < remarks->reading->survey->count; i++) {
+        const struct survey_column *column = &remarks->reading->survey->column[i];
         struct meaning meaning;
 
         if (!remarks->column[i].searched || read_cell(remarks, i, columns_cell(row, i)) == 0)
             continue;
+        if (!remarks->column[i].found)
+            remarks->column[i].overlooked = column->profile.values == PROFILE_VALUES &&
+                                            !remarks->column[i].free_text &&
+                                            !header_is_name(column->holds);
         meaning = explained(remarks->reading, i, columns_cell(row, i));
         remarks->lines[row->line % REMARKS_CACHE_SIZE] = remarks->column[i].found = true;
         remarks->sets_status |= meaning.status != MEMBER_NONE;
@@ -233,6 +245,7 @@ static void ask_about(struct remarks *remarks, const struct csv_row *row, size_t
     questions_choice_person(questions, "no_mail", value, N_("The member wants no mail"));
     questions_choice_person(questions, "empty", value, N_("Nothing. Keep it as text"));
     questions_choice_accept(questions, N_("Keep all other remarks in this file as text too"));
+    (void)questions_wait_if_overlooked(questions, remarks->column[at].overlooked);
 }
 
 void remarks_read(struct remarks *remarks, const struct date_columns *dates,
@@ -255,8 +268,10 @@ void remarks_read(struct remarks *remarks, const struct date_columns *dates,
         meaning = explained(reading, i, columns_cell(row, i));
         status->no_mail |= meaning.no_mail;
         if (meaning.status != MEMBER_NONE && column->holds != HOLDS_CATEGORY &&
-            status->status != MEMBER_LEFT)
+            status->status != MEMBER_LEFT) {
             status->status = meaning.status;
+            status->overlooked |= remarks->column[i].overlooked;
+        }
         if (ask && !meaning.understood && status->status != MEMBER_LEFT &&
             (((suggested & REMARK_LEFT) != 0 && is_counted(reading, dates, row, status)) ||
              ((suggested & REMARK_NO_MAIL) != 0 && is_mailed(reading, row, status))))

@@ -8,6 +8,7 @@
 #define CHAPTERCTL_REMARKS_H
 
 #include "client/import/interpret/row_status.h"
+#include "client/import/languages/vocabulary.h"
 
 #define REMARKS_CACHE_SIZE 4096
 
@@ -18,6 +19,7 @@ struct remarks_column {
     bool searched;
     bool free_text; /* the header names no subject, so a bare "left" is about the member */
     bool found;
+    bool overlooked; /* see questions_wait_if_overlooked() */
 };
 
 struct remarks {
@@ -27,6 +29,7 @@ struct remarks {
     bool sets_mail;
     bool lines[REMARKS_CACHE_SIZE]; /* whether a line with this remainder has a remark */
     struct distinct asked;
+    struct vocabulary_sieve sieve;
     struct remarks_column column[CSV_COLUMNS_MAX];
     uint64_t cache[REMARKS_CACHE_SIZE]; /* a text's hash, with enum remark in the low bits */
 };

@@ -17,6 +17,7 @@
     64 /* after so many sections, a row without a sign of a heading is overlooked */
 #define SINGLES_SPARE 64   /* rows with one cell may outnumber the others by about so many */
 #define TOTAL_NOTICED 2000 /* a total below so many rows is overlooked */
+#define AMOUNT_MAX UINT64_C(99999999900) /* that amount_of() returns */
 #define NO_SUM UINT64_MAX
 
 static bool copy_line(struct slice text, char out[SECTION_TEXT_SIZE])
@@ -151,6 +152,9 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
         sum |= survey->column[i].filled > 1 && amount > 0 && amount == sections->sums[i] &&
                !survey_counts_rows(&survey->column[i]);
         sections->sums[i] = amount == NO_SUM ? NO_SUM : sections->sums[i] + amount;
+        /* No cell can have such a sum, which a column of dates soon reaches. */
+        if (sections->sums[i] > AMOUNT_MAX && survey->column[i].holds != HOLDS_OWN)
+            sections->sums[i] = NO_SUM;
     }
     sum |= filled < sections->fewest && amounts + 1 == filled && is_label(survey, row);
     if (sum &&

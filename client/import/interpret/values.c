@@ -203,6 +203,23 @@ void values_want_status(struct values *values)
     values->wants_status = true;
 }
 
+/* Note what a cell says in a column that has more values than were counted. */
+static void look_at_rest(struct values *values, const struct csv_row *row, size_t at)
+{
+    struct survey_column *column = &values->survey.column[at];
+
+    if (column->holds == HOLDS_STATUS || column->spare == HOLDS_STATUS)
+        column->rest_has_deceased |= deceased_is_word(columns_cell(row, at));
+    if (column->holds == HOLDS_PAID && columns_cell(row, at).size > 0) {
+        const struct meaning_column kind = { .holds = HOLDS_PAID,
+                                             .name = columns_cell(values->header, at),
+                                             .map = values->map };
+
+        column->rest_has_status |=
+            meaning_in_map(&kind, columns_cell(row, at)).status != MEMBER_NONE;
+    }
+}
+
 /* Count the row's values.  A total or a repeated header must not add any. */
 static void count_values(struct values *values, const struct csv_row *row)
 {
@@ -211,35 +228,16 @@ static void count_values(struct values *values, const struct csv_row *row)
         struct slice text;
         size_t index;
 
-        if (distinct_overflowed(set) || (text = columns_cell(row, i)).size == 0)
-            continue;
-        if ((index = distinct_find(set, text)) < DISTINCT_MAX)
-            set->rows[index]++;
-        else if (text.size > DISTINCT_TEXT_MAX ||
-                 stray_row(&values->rows, &values->survey, values->header, row) == STRAY_NONE)
-            distinct_add(set, text);
-    }
-}
-
-/* Note what the row's cells say in the columns that have more values than were counted. */
-static void look_at_rest(struct values *values, const struct csv_row *row)
-{
-    for (size_t i = 0; i < values->survey.count; i++) {
-        struct survey_column *column = &values->survey.column[i];
-
-        if (!values->distinct[i].incomplete)
-            continue;
-        if (column->holds == HOLDS_STATUS || column->spare == HOLDS_STATUS)
-            column->rest_has_deceased |= deceased_is_word(columns_cell(row, i));
-        if (column->holds == HOLDS_PAID && !column->rest_has_status) {
-            const struct meaning_column kind = { .holds = HOLDS_PAID,
-                                                 .name = columns_cell(values->header, i),
-                                                 .map = values->map };
-            const struct slice text = columns_cell(row, i);
-
-            column->rest_has_status =
-                text.size > 0 && meaning_in_map(&kind, text).status != MEMBER_NONE;
+        if (!distinct_overflowed(set) && (text = columns_cell(row, i)).size > 0) {
+            if ((index = distinct_find(set, text)) < DISTINCT_MAX)
+                set->rows[index]++;
+            else if (text.size > DISTINCT_TEXT_MAX ||
+                     stray_row(&values->rows, &values->survey, values->header, row) ==
+                         STRAY_NONE)
+                distinct_add(set, text);
         }
+        if (set->incomplete)
+            look_at_rest(values, row, i);
     }
 }
 
@@ -257,7 +255,6 @@ void values_look(struct values *values, const struct csv_row *row)
     if (!look_at_row(&values->survey, row))
         return;
     count_values(values, row);
-    look_at_rest(values, row);
     remarks_look(&values->remarks, row);
     date_counts_look(values->dates, row);
 }

@@ -215,6 +215,83 @@ bool vocabulary_begins(const char *list, struct slice text)
     return find_part(list, text, false);
 }
 
+/* The sieve holds the first letters of each key, up to 8 bytes.  A window of that size slides
+ * over the text.  Its last 3 bytes give the sizes of the starts that end so, and only those are
+ * tried. */
+#define SIEVE_SIZE_MIN 3
+#define SIEVE_SIZE_MAX 8
+
+static size_t sieve_slot(uint64_t window, size_t size)
+{
+    return (size_t)((window << (64 - 8 * size) >> (64 - 8 * size)) * 0x9e3779b97f4a7c15u >>
+                    (64 - VOCABULARY_SIEVE_BITS));
+}
+
+void vocabulary_sieve_add(struct vocabulary_sieve *sieve, const char *list)
+{
+    const size_t number = list_number(list);
+
+    for (size_t i = 0; i < COUNT_OF(entries); i++) {
+        uint64_t window = 0;
+        size_t size = 0;
+
+        if (entries[i].list != number)
+            continue;
+        for (; size < SIEVE_SIZE_MAX && (uint8_t)key_at(i)[size] >= 'a'; size++)
+            window = window << 8 | (uint8_t)key_at(i)[size];
+        if (size < SIEVE_SIZE_MIN) {
+            sieve->has_short = true;
+            continue;
+        }
+        sieve->sizes[sieve_slot(window, SIEVE_SIZE_MIN)] |=
+            (uint8_t)(1 << (size - SIEVE_SIZE_MIN));
+        sieve->starts[sieve_slot(window, size)] = true;
+    }
+}
+
+static inline bool sieve_has(const struct vocabulary_sieve *sieve, uint64_t window)
+{
+    unsigned sizes = sieve->sizes[sieve_slot(window, SIEVE_SIZE_MIN)];
+
+    for (size_t size = SIEVE_SIZE_MIN; sizes != 0; size++, sizes >>= 1)
+        if ((sizes & 1) != 0 && sieve->starts[sieve_slot(window, size)])
+            return true;
+    return false;
+}
+
+bool vocabulary_sieve_rules_out(const struct vocabulary_sieve *sieve, struct slice text)
+{
+    struct vocabulary_key key;
+    uint64_t window = 0;
+
+    if (!vocabulary_key(text, &key))
+        return false;
+    for (const char *byte = key.text; *byte != '\0'; byte++) {
+        window = window << 8 | (uint8_t)*byte;
+        if (sieve_has(sieve, window))
+            return false;
+    }
+    return !sieve->has_short;
+}
+
+bool vocabulary_sieve_rules_out_ascii(const struct vocabulary_sieve *sieve, struct slice text)
+{
+    uint64_t window = 0;
+
+    for (size_t i = 0; i < text.size; i++) {
+        const uint8_t byte = text.data[i];
+        const uint8_t small = byte | 0x20;
+
+        if (small >= 'a' && small <= 'z') {
+            window = window << 8 | small;
+            if (sieve_has(sieve, window))
+                return false;
+        } else if (byte >= 0x80)
+            return false;
+    }
+    return !sieve->has_short;
+}
+
 size_t vocabulary_meanings(const char *section, struct slice text,
                            struct vocabulary_meaning out_meanings[VOCABULARY_MEANINGS_MAX])
 {

@@ -20,6 +20,20 @@ bool vocabulary_within(const char *list, struct slice text);
 /* Do the same for the first words of the text. */
 bool vocabulary_begins(const char *list, struct slice text);
 
+/* Rules out most texts that have no word of some lists, at a fraction of the cost of
+ * vocabulary_within().  A zeroed struct has no lists. */
+#define VOCABULARY_SIEVE_BITS 15
+struct vocabulary_sieve {
+    bool has_short; /* a word is too short for the table */
+    uint8_t sizes[1 << VOCABULARY_SIEVE_BITS];
+    bool starts[1 << VOCABULARY_SIEVE_BITS];
+};
+void vocabulary_sieve_add(struct vocabulary_sieve *sieve, const char *list);
+/* Check whether the text certainly has no word of the lists. */
+bool vocabulary_sieve_rules_out(const struct vocabulary_sieve *sieve, struct slice text);
+/* Do the same even faster, but return false for any text that is not ASCII. */
+bool vocabulary_sieve_rules_out_ascii(const struct vocabulary_sieve *sieve, struct slice text);
+
 #define VOCABULARY_MEANINGS_MAX 4
 struct vocabulary_meaning {
     const char *list;   /* without the section */

@@ -262,6 +262,45 @@ static void test_deceased_after_many_statuses(void **state)
     assert_string_equal(from_end(0), "Deceased");
 }
 
+static void make_remark(const char *header, int others)
+{
+    char cell[32];
+
+    begin(header);
+    for (int i = 0; i < others; i++) {
+        if (strstr(header, "phone") != NULL)
+            (void)snprintf(cell, sizeof cell, "06 39 98 %04d", i);
+        else
+            (void)snprintf(cell, sizeof cell, "%d %s Road", i, word(i));
+        add_member(cell);
+    }
+    add_member("died in May");
+}
+
+static void test_remark_after_many_values(void **state)
+{
+    static const char *const headers[] = { "name|email|phone", "name|email|city",
+                                           "name|email|Street" };
+    char answer[64];
+
+    (void)state;
+    for (size_t i = 0; i < COUNT_OF(headers); i++) {
+        make_remark(headers[i], 62);
+        read_list(UNATTENDED, "", "status");
+        assert_string_equal(asked, "?remark");
+        make_remark(headers[i], 100);
+        read_list(BY_PERSON, "", "status");
+        assert_string_equal(asked, "?remark");
+        read_list(UNATTENDED, "", "status");
+        assert_string_equal(asked, "~remark");
+        (void)snprintf(answer, sizeof answer, "left = died in May in %s",
+                       strrchr(headers[i], '|') + 1);
+        read_list(UNATTENDED, answer, "status");
+        assert_string_equal(asked, "");
+        assert_string_equal(from_end(0), "left");
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -271,6 +310,7 @@ int main(void)
         cmocka_unit_test(test_unpaid_after_many_amounts),
         cmocka_unit_test(test_kind_after_many_categories),
         cmocka_unit_test(test_deceased_after_many_statuses),
+        cmocka_unit_test(test_remark_after_many_values),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

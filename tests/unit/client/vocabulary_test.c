@@ -74,6 +74,25 @@ static void test_long_texts(void **state)
                                                   "และกิจกรรมต่างๆของสมาคมหรือไม่")));
 }
 
+static void check_sieve(const char *list, const char *word)
+{
+    static struct vocabulary_sieve sieve;
+    static char added[64];
+    char text[300];
+
+    if (strcmp(list, added) != 0) {
+        memset(&sieve, 0, sizeof sieve);
+        vocabulary_sieve_add(&sieve, list);
+        (void)snprintf(added, sizeof added, "%s", list);
+        assert_true(vocabulary_sieve_rules_out(&sieve, T("12 Allée Foch")));
+        assert_true(vocabulary_sieve_rules_out_ascii(&sieve, T("12 Oak Road")));
+    }
+    (void)snprintf(text, sizeof text, "12 Oak Road (%s)", word);
+    if (vocabulary_sieve_rules_out(&sieve, T(text)) ||
+        vocabulary_sieve_rules_out_ascii(&sieve, T(text)))
+        fail_msg("the sieve of %s misses %s", list, word);
+}
+
 /* Look up each word of a line, and return their number. */
 static size_t check_words(const char *list, char *words)
 {
@@ -84,6 +103,8 @@ static size_t check_words(const char *list, char *words)
         word += strspn(word, "~*");
         if (!vocabulary_has(list, T(word)))
             fail_msg("%s is not in %s", word, list);
+        if (strstr(list, ".remark_") != NULL || strcmp(list, "column.email") == 0)
+            check_sieve(list, word);
         if (strncmp(list, "column.", 7) == 0)
             assert_int_equal(header_meaning(T(word)).match, HEADER_EXACT);
     }
