@@ -12,6 +12,37 @@ GO_BACK_BUT_STAY = """const here = location.href;
 window.confirm = () => false;
 addEventListener("hashchange", ({ newURL }) => newURL === here && arguments[0]());
 history.back();"""
+# Draw the tasks and the latest changes while the daemon's replies come in parts.
+DRAW_FROM_PARTS = """const done = arguments[0];
+const load = (name) => import(new URL(name, document.querySelector("script[type=module]").src));
+const whole = window.fetch;
+const asked = new Set();
+window.fetch = async (url, options) => {
+    const reply = await whole(url, options);
+    if (url.endsWith("/log")) {
+        const { changes, after } = await reply.json();
+        const part = changes.slice(0, 2);
+        return new Response(JSON.stringify({ changes: part, more: changes.length > 2,
+                                             after: { ...after, fr: part.at(-1)?.seq } }));
+    }
+    if (!url.endsWith("/members.find") || asked.has(options.body)) {
+        return reply;
+    }
+    asked.add(options.body);
+    return new Response(JSON.stringify({ ...await reply.json(), found: 1, complete: false }));
+};
+(async () => {
+    const page = { chapter: "fr", signal: new AbortController().signal };
+    const tasks = await (await load("tasks.js")).drawTasks(page);
+    const { feeds } = await (await load("server.js")).ask("status");
+    const place = document.createElement("div");
+    await (await load("latest_changes.js")).makeLatestChanges(place, page)(
+        feeds.filter(({ chapter }) => chapter === "fr"), new Date().toISOString());
+    return [tasks.textContent, place.querySelector("li").textContent];
+})().catch((error) => [String(error), ""]).then((texts) => {
+    window.fetch = whole;
+    done(texts);
+});"""
 
 
 def fields_of(at):
@@ -124,6 +155,11 @@ def check_custom_field_and_ranges(browser):
     browser.fits("members-by-field")
 
 
+def check_replies_in_parts(browser):
+    tasks, latest = browser.driver.execute_async_script(DRAW_FROM_PARTS)
+    check("23 applicants" in tasks, tasks)
+
+
 def check_selection(browser, node):
     browser.open("members?country=BE")
     shows(browser, "113 records", "Member 0000")
@@ -216,6 +252,7 @@ def test_table():
             check_filters_in_the_address(browser)
             check_last_names_and_phones(browser)
             check_custom_field_and_ranges(browser)
+            check_replies_in_parts(browser)
             check_selection(browser, fr)
             check_stale_selection(browser, fr)
             check_classes(browser, f.hq, fr)

@@ -4,6 +4,7 @@ import { el, fill } from "./dom.js";
 import { _, n_, number } from "./language.js";
 import { addressOf } from "./navigation.js";
 import { ask } from "./server.js";
+import { askComplete } from "./table_requests.js";
 
 const RENEWAL_DAYS = 30; /* before a membership ends */
 const LAPSED_DAYS = 90; /* after it has ended */
@@ -13,7 +14,7 @@ const addDays = (day, days) => new Date(Date.parse(day) + days * 86400000).toISO
 
 /* The applicants at headquarters are those of all chapters.  The other tasks are the node's own. */
 export async function drawTasks(page) {
-    const find = (filter) => ask("members.find", { ...filter, limit: 0 });
+    const find = (filter) => askComplete("members.find", { ...filter, limit: 0 }, page.signal);
     const [{ found: pending, today }, { waiting, offered, refused, twice }, year] = await Promise.all([
         find({ status: "pending", chapter: page.isHq ? undefined : page.chapter }), ask("transfers.count"), ask("members.year")]);
     const unpaid = async (status, { from, to }, textOf) => {
