@@ -158,6 +158,7 @@ def check_custom_field_and_ranges(browser):
 def check_replies_in_parts(browser):
     tasks, latest = browser.driver.execute_async_script(DRAW_FROM_PARTS)
     check("23 applicants" in tasks, tasks)
+    check("Member 1129" in latest, latest)
 
 
 def check_selection(browser, node):

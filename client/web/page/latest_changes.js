@@ -49,6 +49,13 @@ async function askStep({ id, time }) {
     return steps.length === 1 && !steps[0].gap ? steps[0] : null;
 }
 
+/* Fetch all changes after these positions.  The daemon may send them in several parts. */
+async function askLog(after) {
+    const reply = await ask("log", { after });
+
+    return reply.more ? [...reply.changes, ...await askLog(reply.after)] : reply.changes;
+}
+
 /* Return a function that draws the list, given the feeds of `status` and the daemon's time.  It reads
  * a feed's last changes again whenever the feed has changed, so an erased member disappears. */
 export function makeLatestChanges(place, page) {
@@ -59,7 +66,7 @@ export function makeLatestChanges(place, page) {
     const readNews = async (feeds, moved) => {
         const after = Object.fromEntries(feeds.map(
             (feed) => [feed.chapter, moved.includes(feed) ? Math.max(0, feed.seq - SHOWN) : feed.seq]));
-        const news = (await ask("log", { after })).changes.filter(({ type, time }) => type === "member" && time);
+        const news = (await askLog(after)).filter(({ type, time }) => type === "member" && time);
         const isRead = ({ chapter }) => moved.some((feed) => feed.chapter === chapter);
 
         moved.forEach((feed) => read.set(feed.chapter, feed));
