@@ -137,8 +137,11 @@ def check_last_names_and_phones(browser):
 
 
 def check_custom_field_and_ranges(browser):
+    browser.choose("#field-field", "Shelf")
+    browser.sees(".filters .hint", "only the most common")
     browser.choose("#field-field", "Group")
     browser.sees("#field-value option", "Youth")
+    check(not browser.all(".filters .hint"), "a complete list has a hint")
     browser.choose("#field-value", " ")
     shows(browser, "1,119 records", MARKUP)
     browser.choose("#field-value", "Youth")

@@ -72,6 +72,8 @@ function drawChoice(key, label, value, options, onChoice) {
     return all.length > 1 && field(key, label, { value, onchange: ({ target }) => onChoice(target.value) }, all);
 }
 
+const isCut = (facets) => Boolean(facets.values_cut || facets.tags_cut || facets.fields_cut || facets.countries_cut);
+
 function drawChoices(state, page, { facets, chapters, classes }, change) {
     const choice = (key, label, options) =>
         drawChoice(key, label, state[key], [["", _("All")], ...options], (value) => change({ [key]: value }));
@@ -98,6 +100,7 @@ function drawChoices(state, page, { facets, chapters, classes }, change) {
             (name) => change({ field: name, value: "" })),
         state.field !== "" && choice("value", el("bdi", {}, fieldName(state.field)), [[BLANK, _("(empty)")],
             ...byText((facets.values ?? []).map(({ value }) => [value, fieldValue(state.field, value)]))]),
+        isCut(facets) && el("p", { class: "hint screen-only" }, _("Long lists offer only the most common choices.")),
     ];
 }
 
@@ -132,7 +135,7 @@ export function drawFilters(state, page, change) {
         const values = JSON.stringify([chapterOf(current, page), lists.facets.tags.map(({ tag }) => tag),
                                        lists.facets.countries.map((row) => row.country),
                                        lists.facets.fields.map((row) => row.field).sort(), current.field,
-                                       lists.facets.values?.map((row) => row.value).sort()]);
+                                       lists.facets.values?.map((row) => row.value).sort(), isCut(lists.facets)]);
         const focused = choices.contains(document.activeElement) && document.activeElement.id;
 
         replace(toggle, used === 0 ? _("Filters") : fillText(_("Filters ({count})"), { count: number(used) }));
