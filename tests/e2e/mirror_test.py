@@ -189,6 +189,19 @@ def test_who_keeps_a_record():
         check((done["added"], done["changed"]) == (0, 1), "a UUID is never reused")
 
 
+def test_many_namesakes_keep_their_records():
+    with Federation() as f:
+        node, others = f.hq, roster(20)
+        bare = [{"name": "Kim Min", "phone": "010 5550 %04d" % i, "joined": "20%d-03-15" % (i + 10)}
+                for i in range(12)]
+        columns = [*others[0], "phone", "joined"]
+        mirror(node, others + bare, columns=columns)
+        ids = {member["id"] for member in members(node)}
+        check(mirror(node, others, "--force", columns=columns)["removed"] == 12, "all leave")
+        mirror(node, others + bare, columns=columns)
+        check({member["id"] for member in members(node)} == ids, "a namesake has a new record")
+
+
 def test_only_the_lists_own_unsubscription_ends():
     with Federation() as f:
         node, rows = f.hq, roster(8, newsletter="yes")
@@ -397,7 +410,7 @@ def test_an_update_ends_outdated_facts():
 
 
 if __name__ == "__main__":
-    main(test_random_histories, test_who_keeps_a_record,
+    main(test_random_histories, test_who_keeps_a_record, test_many_namesakes_keep_their_records,
          test_only_the_lists_own_unsubscription_ends, test_who_stays_and_who_stays_out,
          test_a_second_record_from_a_join_form_changes_nothing, test_guards,
          test_most_lapse_far_down_a_list,

@@ -2,7 +2,6 @@
 /* removed.c - Index the members of "members.removed" by name, address and number. */
 #include "client/import/plan/removed.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "client/base/interrupt.h"
@@ -10,6 +9,7 @@
 #include "client/import/match/recency.h"
 #include "client/import/plan/preview.h"
 #include "client/output/json.h"
+#include "proto/base/fnv.h"
 #include "proto/base/fold.h"
 #include "proto/members/mirrored.h"
 #include "proto/members/person.h"
@@ -19,31 +19,69 @@ static const char *number_of(const json_t *member)
     return json_text(json_object_get(member, "fields"), "external_id");
 }
 
-/* The key is "" for an empty text. */
-static void key_of(struct slice text, bool is_name, char out[FOLD_SIZE])
+/* What a member is listed under.  Each part is a hash, or else one of these two. */
+#define ANY 0
+#define EMPTY 1
+struct key {
+    uint64_t name;
+    uint64_t email;
+    uint64_t number; /* or the id */
+};
+
+static uint64_t hash_of(struct slice text)
 {
-    if (is_name && text.size > 0)
-        (void)snprintf(out, FOLD_SIZE, "%llx", (unsigned long long)person_name_key(text));
-    else
-        fold_text(text, out);
+    char folded[FOLD_SIZE];
+
+    fold_text(text, folded);
+    return folded[0] == '\0' ? EMPTY : fnv_add(FNV_START, folded, strlen(folded));
+}
+
+static struct key key_of(struct slice name, struct slice email, struct slice number)
+{
+    return (struct key){ name.size == 0 ? EMPTY : person_name_key(name), hash_of(email),
+                         hash_of(number) };
+}
+
+static json_t *list_of(const struct removed *removed, const struct key *key)
+{
+    return json_object_getn(removed->by_key, (const char *)key, sizeof *key);
 }
 
 /* Return false if memory runs out. */
-static bool add(struct removed *removed, json_t *member, const char *text, bool is_name)
+static bool add_under(struct removed *removed, json_t *member, const struct key *key)
 {
-    char key[FOLD_SIZE];
-
-    key_of(slice_of_text(text), is_name, key);
-    if (key[0] == '\0')
-        return true;
     if (removed->by_key == NULL)
         removed->by_key = json_object();
-    if (json_object_get(removed->by_key, key) == NULL)
-        (void)json_object_set_new(removed->by_key, key, json_array());
-    json_t *list = json_object_get(removed->by_key, key);
+    if (list_of(removed, key) == NULL)
+        (void)json_object_setn_new_nocheck(removed->by_key, (const char *)key, sizeof *key,
+                                           json_array());
+    json_t *list = list_of(removed, key);
 
     return json_array_get(list, json_array_size(list) - 1) == member ||
            json_array_append(list, member) == 0;
+}
+
+/* List a member under every key that removed_match() may try.  `person` has the name and the
+ * address.  Return false if memory runs out. */
+static bool add(struct removed *removed, json_t *member, const json_t *person)
+{
+    const struct key own =
+        key_of(slice_of_text(json_text(person, "name")),
+               slice_of_text(json_text(person, "email")), slice_of_text(number_of(member)));
+    const struct key keys[] = {
+        { ANY, ANY, own.number },
+        { ANY, own.email, ANY },
+        { own.name, ANY, hash_of(slice_of_text(json_text(member, "id"))) },
+        { own.name, ANY, own.number },
+        { own.name, own.email, ANY },
+        { own.name, ANY, ANY },
+        own,
+    };
+
+    for (size_t i = 0; i < COUNT_OF(keys); i++)
+        if (!add_under(removed, member, &keys[i]))
+            return false;
+    return true;
 }
 
 static bool is_wanted(const struct import *import, const json_t *member)
@@ -62,6 +100,7 @@ enum exit_code removed_fetch(struct import *import, struct removed *removed)
                                         import->has_chapter_view ? json_true() : NULL)
                             : json_object();
     CLEANUP(pages_done) struct pages pages = pages_of(import->session, "members.removed", args);
+    json_auto_t *wanted = json_array();
 
     if (import->read_only || removed->fetched)
         return EXIT_OK;
@@ -69,17 +108,17 @@ enum exit_code removed_fetch(struct import *import, struct removed *removed)
     while (!interrupted() && pages_next(&pages)) {
         const json_t *members = json_object_get(pages.reply, "members");
 
-        JSON_FOR_EACH (member, members) {
-            const json_t *own = json_object_get(member, "fields");
-
-            if (is_wanted(import, member) &&
-                !(add(removed, member, json_text(member, "name"), true) &&
-                  add(removed, member, json_text(member, "email"), false) &&
-                  add(removed, member, json_text(own, "name"), true) &&
-                  add(removed, member, json_text(own, "email"), false) &&
-                  add(removed, member, number_of(member), false)))
+        JSON_FOR_EACH (member, members)
+            if (is_wanted(import, member) && json_array_append(wanted, member) != 0)
                 return state_no_memory(import);
-        }
+    }
+    for (size_t i = json_array_size(wanted); i-- > 0;) {
+        json_t *member = json_array_get(wanted, i);
+        const json_t *own = json_object_get(member, "fields");
+
+        if (!add(removed, member, member) ||
+            (json_object_get(own, "name") != NULL && !add(removed, member, own)))
+            return state_no_memory(import);
     }
     /* After Ctrl-C, pages may be missing although no request has failed. */
     return pages.ended || pages.code != EXIT_OK ? pages.code : EXIT_FAILED;
@@ -99,8 +138,6 @@ static bool is_described(const json_t *member, const json_t *person,
     char email[FOLD_SIZE];
     char known[FOLD_SIZE];
 
-    if (json_object_get(member, "taken") != NULL)
-        return false;
     if (id.size > 0)
         return slice_is_text(id, json_text(member, "id"));
     fold_text(columns_cell(row, columns->email), email);
@@ -111,30 +148,59 @@ static bool is_described(const json_t *member, const json_t *person,
                     : names == NAMES_SAME && (email[0] == '\0' || known[0] == '\0');
 }
 
+/* Search a list from its end, and drop the members who have returned.  The limit keeps the time
+ * linear if many people share an address or a number.  A key with the name finds the others. */
+static json_t *find_in(json_t *members, const struct import_columns *columns,
+                       const struct csv_row *row)
+{
+    size_t compared = 0;
+
+    for (size_t i = json_array_size(members); i-- > 0 && compared < NAMESAKES_MAX;) {
+        json_t *member = json_array_get(members, i);
+        const json_t *own = json_object_get(member, "fields");
+
+        if (json_object_get(member, "taken") != NULL)
+            (void)json_array_remove(members, i);
+        else if (is_described(member, member, columns, row) ||
+                 (json_object_get(own, "name") != NULL &&
+                  is_described(member, own, columns, row)))
+            return member;
+        else
+            compared++;
+    }
+    return NULL;
+}
+
 json_t *removed_match(const struct removed *removed, const struct import *import,
                       const struct csv_row *row)
 {
     const struct import_columns *columns = &import->columns;
-    const size_t keys[] = { columns->external_id, columns->email, columns->name };
+    json_t *member = NULL;
 
     if (removed->by_key == NULL || import->plan.action != PLAN_ADD)
         return NULL;
-    for (size_t at = 0; at < COUNT_OF(keys); at++) {
-        char key[FOLD_SIZE];
+    const struct key own =
+        key_of(columns_cell(row, columns->name), columns_cell(row, columns->email),
+               columns_cell(row, columns->external_id));
+    const uint64_t id = hash_of(columns_cell(row, columns->id));
+    const struct {
+        bool known;
+        struct key key;
+    } tries[] = {
+        { id != EMPTY, { own.name, ANY, id } },
+        { own.number != EMPTY, { ANY, ANY, own.number } },
+        { own.number != EMPTY, { own.name, ANY, own.number } },
+        { own.email != EMPTY, { ANY, own.email, ANY } },
+        { own.email != EMPTY, { own.name, own.email, ANY } },
+        /* The namesakes whom neither an address nor a number sets apart. */
+        { true,
+          { own.name, own.email == EMPTY ? ANY : EMPTY, own.number == EMPTY ? ANY : EMPTY } },
+    };
 
-        key_of(columns_cell(row, keys[at]), keys[at] == columns->name, key);
-        const json_t *members = json_object_get(removed->by_key, key);
-        for (size_t i = 0; i < json_array_size(members) && i < NAMESAKES_MAX; i++) {
-            json_t *member = json_array_get(members, i);
-            const json_t *own = json_object_get(member, "fields");
-
-            if (is_described(member, member, columns, row) ||
-                (json_object_get(own, "name") != NULL &&
-                 is_described(member, own, columns, row)))
-                return member;
-        }
-    }
-    return NULL;
+    for (size_t i = 0; i < COUNT_OF(tries) && member == NULL; i++)
+        if (tries[i].known)
+            member = find_in(list_of(removed, &tries[i].key), columns, row);
+    return member;
 }
 
 /* The fields that the list has no column for come back, and so does an unsubscription that was

@@ -11,7 +11,7 @@
 /* A zeroed struct is empty. */
 struct removed {
     bool fetched;
-    json_t *by_key; /* key of a name, address or number -> [member]; NULL if there are none */
+    json_t *by_key; /* struct key -> [member], in reverse order; NULL if there are none */
 };
 
 /* Fetch those members, unless that has been done.  Report any failure. */
