@@ -6,17 +6,18 @@
 #include <string.h>
 
 #include "client/base/language.h"
+#include "proto/base/array.h"
 #include "proto/base/fnv.h"
 
 #define ANCESTORS_MAX 16
-#define RULES_MAX 4 /* further rules of a style are not looked at */
+#define RULES_MAX ((size_t)ODS_STYLES_MAX * ODS_EARLY_RULES) /* of all styles */
 #define STRIKE_LOOKS (ODS_STRUCK | ODS_NOT_STRUCK)
 
 struct ods_style {
     uint64_t key;
     uint64_t family;
     uint64_t parent;
-    uint64_t rules[RULES_MAX]; /* the styles that conditions apply */
+    size_t first_rule; /* in ods_styles.rules */
     size_t rule_count;
     unsigned own;
     unsigned looks;
@@ -52,8 +53,28 @@ static enum status add_style(struct ods_styles *styles, struct package *package,
         .key = hash_on(family, package_attribute(attributes, "name")),
         .family = family,
         .parent = hash_on(family, package_attribute(attributes, "parent-style-name")),
+        .first_rule = styles->rule_count,
     };
     styles->in_style = true;
+    return OK;
+}
+
+static enum status add_rule(struct ods_styles *styles, struct ods_style *style,
+                            const char *applied)
+{
+    uint64_t *rules;
+
+    if (styles->rule_count == RULES_MAX) {
+        style->own |= ODS_STRUCK_BY_LATE_RULE; /* for all that is known */
+        return OK;
+    }
+    rules = array_grow(styles->rules, sizeof *rules, styles->rule_count, &styles->rule_capacity,
+                       16);
+    if (rules == NULL)
+        return NO_MEMORY;
+    styles->rules = rules;
+    rules[styles->rule_count++] = hash_on(style->family, applied);
+    style->rule_count++;
     return OK;
 }
 
@@ -85,9 +106,9 @@ void ods_styles_begin(struct ods_styles *styles, struct package *package, const 
         return;
     else if (line != NULL)
         style->own |= strcmp(line, "none") == 0 ? ODS_NOT_STRUCK : ODS_STRUCK;
-    else if (strcmp(name, "map") == 0 && style->rule_count < RULES_MAX)
-        style->rules[style->rule_count++] =
-            hash_on(style->family, package_attribute(attributes, "apply-style-name"));
+    else if (strcmp(name, "map") == 0)
+        package_check(package, add_rule(styles, style,
+                                        package_attribute(attributes, "apply-style-name")));
     else if ((strcmp(name, "table-properties") == 0 &&
               !package_flag(attributes, "display", true)) ||
              is_tiny(package_attribute(attributes, "column-width")) ||
@@ -143,8 +164,11 @@ void ods_styles_finish(struct ods_styles *styles)
 
         style->looks = style->own | inherited_strike(styles, style);
         for (size_t rule = 0; rule < style->rule_count; rule++)
-            if (inherited_strike(styles, find(styles, style->rules[rule])) == ODS_STRUCK)
-                style->looks |= ODS_STRUCK_BY_RULE;
+            if (inherited_strike(styles,
+                                 find(styles, styles->rules[style->first_rule + rule])) ==
+                ODS_STRUCK)
+                style->looks |=
+                    rule < ODS_EARLY_RULES ? ODS_STRUCK_BY_RULE : ODS_STRUCK_BY_LATE_RULE;
         any |= style->looks;
     }
     /* Most files hide and strike out nothing, and need no look-up for each cell. */
@@ -164,5 +188,6 @@ unsigned ods_styles_get(const struct ods_styles *styles, const char *family, con
 void ods_styles_done(struct ods_styles *styles)
 {
     free(styles->styles);
+    free(styles->rules);
     *styles = (struct ods_styles){ 0 };
 }

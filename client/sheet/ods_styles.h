@@ -8,12 +8,14 @@
 #include "client/sheet/package.h"
 
 #define ODS_STYLES_MAX 262144
+#define ODS_EARLY_RULES 4 /* only these can stop an unattended import */
 
 enum ods_look {
     ODS_STRUCK = 1,
     ODS_NOT_STRUCK = 2,     /* the style says so, which matters inside struck-out text */
     ODS_HIDDEN = 4,         /* a sheet is hidden, or a row or a column is too small to see */
     ODS_STRUCK_BY_RULE = 8, /* conditional formatting can strike it out */
+    ODS_STRUCK_BY_LATE_RULE = 16, /* the same, by a rule after the first ODS_EARLY_RULES */
 };
 
 /* A zeroed struct is empty. */
@@ -21,6 +23,9 @@ struct ods_styles {
     size_t count;
     size_t sorted_count;
     struct ods_style *styles;
+    size_t rule_count;
+    size_t rule_capacity;
+    uint64_t *rules; /* the keys of the styles that conditions apply */
     bool in_style;
 };
 

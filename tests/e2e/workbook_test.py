@@ -8,6 +8,7 @@ from xml.sax.saxutils import escape, quoteattr
 
 from federation import Federation, check, main
 from import_test import FAILED, OK, REJECTS, members
+from page_server import page_of
 
 MAIN = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
 TYPES = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
@@ -306,6 +307,26 @@ def test_hidden_and_struck_out():
         f.has("Uma Rao", city="Pune")
 
 
+def test_a_fifth_rule_strikes_out():
+    def parts(*rules):
+        return ods("<table:table>%s</table:table>" % "".join((
+            ods_row("name", "city"),
+            ods_row(ods_cell("Awa Diop", 'table:style-name="ruled"'), "Dakar"))),
+            '<style:style style:name="line" style:family="table-cell"><style:text-properties '
+            'style:text-line-through-style="solid"/></style:style>'
+            '<style:style style:name="ruled" style:family="table-cell">%s</style:style>' % "".join(
+                '<style:map style:apply-style-name="%s"/>' % rule for rule in rules))
+
+    with Lists() as f, page_of(f.hq) as page:
+        page.enter()
+        check("struck-by-rule" in f.asks(parts(*"abc", "line")), "the fourth rule")
+        check("struck-by-rule" not in f.imports(parts(*"abcde")), "harmless rules")
+        check("struck-by-rule" in f.imports(parts(*"abcd", "line")), "a script goes on")
+        with open(os.path.join(f.dir, "list.xlsx"), "rb") as file:
+            _, stop = page.send_list(file.read())
+        check([x["code"] for x in stop["questions"]] == ["struck-by-rule"], "a person is asked")
+
+
 def test_sheets_and_libreoffice():
     with Lists() as f:
         def people(name):
@@ -356,4 +377,4 @@ def test_sheets_and_libreoffice():
 
 if __name__ == "__main__":
     main(test_parts_and_cells, test_merged_cells, test_totals_and_damaged_dates,
-         test_hidden_and_struck_out, test_sheets_and_libreoffice)
+         test_hidden_and_struck_out, test_a_fifth_rule_strikes_out, test_sheets_and_libreoffice)
