@@ -197,6 +197,7 @@ def test_many_namesakes_keep_their_records():
         columns = [*others[0], "phone", "joined"]
         mirror(node, others + bare, columns=columns)
         ids = {member["id"] for member in members(node)}
+        check(mirror(node, others + bare, columns=columns)["added"] == 0, "the same list again")
         check(mirror(node, others, "--force", columns=columns)["removed"] == 12, "all leave")
         mirror(node, others + bare, columns=columns)
         check({member["id"] for member in members(node)} == ids, "a namesake has a new record")

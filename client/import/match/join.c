@@ -6,6 +6,7 @@
  * address. */
 #include "client/import/match/join.h"
 
+#include <jansson.h>
 #include <string.h>
 
 #include "client/base/interrupt.h"
@@ -513,7 +514,17 @@ static enum status set_claims(struct pass *pass)
     return status;
 }
 
-/* All members and rows with the same key of a name or a phone number. */
+struct named_row {
+    uint64_t place; /* the line, with bits of the exact name */
+    uint64_t packed;
+};
+
+#define TRAIT_SETS (1u << TRAIT_COUNT) /* a set has one bit for each trait */
+#define SHAPES (2 * TRAIT_SETS)        /* a row's set of traits, and whether it is bare */
+
+/* All members and rows with the same key of a name or a phone number.  The first ones are
+ * compared one by one.  If there are more, they are looked up by their traits, so that a file
+ * full of one name takes linear time. */
 struct namesakes {
     uint64_t name;
     size_t members;
@@ -521,46 +532,207 @@ struct namesakes {
     uint64_t packed[NAMESAKES_MAX + 1];
     size_t seen; /* all rows */
     size_t rows; /* rows with traits that are distinct people */
-    struct {
-        uint64_t place; /* the line, with bits of the exact name */
-        uint64_t packed;
-    } row[NAMESAKES_MAX];
+    /* The first rows, and the first of each shape, since a lack of traits makes rows alike. */
+    struct named_row row[NAMESAKES_MAX + SHAPES];
+    unsigned shapes;
+    json_t *members_by_traits; /* some packed traits -> a number or MEMBER_AMBIGUOUS */
+    json_t *rows_by_trait;     /* row_key() -> struct named_row */
 };
+
+static void namesakes_done(struct namesakes *namesakes)
+{
+    json_decref(namesakes->members_by_traits);
+    json_decref(namesakes->rows_by_trait);
+    namesakes->members_by_traits = namesakes->rows_by_trait = NULL;
+}
+
+/* Return the packed traits of a set, or 0 if one of them is unknown. */
+static uint64_t select_traits(uint64_t packed, unsigned set)
+{
+    uint64_t selected = 0;
+
+    for (int trait = 0; trait < TRAIT_COUNT; trait++) {
+        const uint64_t bits = packed & ((1ull << TRAIT_BITS) - 1) << (trait * TRAIT_BITS);
+
+        if ((set >> trait & 1) == 0)
+            continue;
+        if (bits == 0)
+            return 0;
+        selected |= bits;
+    }
+    return selected;
+}
+
+static json_t *table_get(const json_t *table, uint64_t key)
+{
+    return json_object_getn(table, (const char *)&key, sizeof key);
+}
+
+/* Take over the value. */
+static enum status table_set(json_t **table, uint64_t key, json_t *value)
+{
+    if (*table == NULL)
+        *table = json_object();
+    return json_object_setn_new_nocheck(*table, (const char *)&key, sizeof key, value) == 0
+               ? OK
+               : NO_MEMORY;
+}
+
+/* List a member under each set of its traits. */
+static enum status list_member(struct pass *pass, struct namesakes *namesakes, uint64_t number)
+{
+    struct import_member member;
+    struct traits traits = { 0 };
+    enum status status = existing_get(pass->members, number, &member);
+
+    for (int trait = 0; trait < TRAIT_COUNT && status == OK; trait++)
+        if (!traits_set(&traits, (enum trait)trait,
+                        existing_text(&member, trait_field((enum trait)trait))))
+            return NO_MEMORY;
+    for (unsigned set = 1; set < TRAIT_SETS && status == OK; set++) {
+        const uint64_t key = select_traits(pack_traits(&traits), set);
+        const bool shared = table_get(namesakes->members_by_traits, key) != NULL;
+
+        if (key != 0)
+            status = table_set(&namesakes->members_by_traits, key,
+                               json_integer((json_int_t)(shared ? MEMBER_AMBIGUOUS : number)));
+    }
+    return status;
+}
+
+static enum status add_namesake(struct pass *pass, struct namesakes *namesakes,
+                                const struct sort_record *record)
+{
+    enum status status = OK;
+
+    if (namesakes->members > NAMESAKES_MAX)
+        return record->value == HINT_BIT ? OK : list_member(pass, namesakes, record->low);
+    namesakes->packed[namesakes->members] = record->value;
+    namesakes->numbers[namesakes->members++] = record->low;
+    for (size_t i = 0;
+         namesakes->members > NAMESAKES_MAX && i < namesakes->members && status == OK; i++)
+        if (namesakes->packed[i] != HINT_BIT)
+            status = list_member(pass, namesakes, namesakes->numbers[i]);
+    return status;
+}
+
+/* Add a finding if one listed member shares more traits with the row than any other does. */
+static enum status find_closest(struct pass *pass, const struct namesakes *namesakes,
+                                uint64_t line, uint64_t packed)
+{
+    uint64_t closest = MEMBER_AMBIGUOUS;
+    int most = 0;
+
+    for (unsigned set = 1; set < TRAIT_SETS; set++) {
+        const json_t *number =
+            table_get(namesakes->members_by_traits, select_traits(packed, set));
+        const int same = __builtin_popcount(set);
+
+        if (number == NULL || same < most)
+            continue;
+        closest = same > most ? (uint64_t)json_integer_value(number) : MEMBER_AMBIGUOUS;
+        most = same;
+    }
+    return closest == MEMBER_AMBIGUOUS
+               ? OK
+               : add_finding(pass, line, FINDING_CLOSEST, closest, line);
+}
+
+/* Return a key for one trait of a row, or 0.  Only the phone number links other spellings. */
+static uint64_t row_key(const struct named_row *row, int trait)
+{
+    const uint64_t value = unpack_traits(row->packed).key[trait];
+
+    return value == 0 ? 0
+                      : (value * TRAIT_COUNT + (uint64_t)trait) << NAME_BITS |
+                            (trait == TRAIT_PHONE ? 0 : row->place & NAME_MASK);
+}
+
+/* Keep a row that is a distinct person. */
+static enum status keep_row(struct namesakes *namesakes, const struct named_row *row)
+{
+    unsigned shape = (row->packed & BARE_BIT) != 0 ? TRAIT_SETS : 0;
+    enum status status = OK;
+
+    for (int trait = 0; trait < TRAIT_COUNT; trait++)
+        shape |= row_key(row, trait) != 0 ? 1u << trait : 0;
+    if (namesakes->rows < NAMESAKES_MAX || (namesakes->shapes >> shape & 1) == 0) {
+        namesakes->shapes |= 1u << shape;
+        namesakes->row[namesakes->rows++] = *row;
+        return OK;
+    }
+    for (int trait = 0; trait < TRAIT_COUNT && status == OK; trait++) {
+        const uint64_t key = row_key(row, trait);
+
+        if (key != 0 && table_get(namesakes->rows_by_trait, key) == NULL)
+            status = table_set(&namesakes->rows_by_trait, key,
+                               json_stringn_nocheck((const char *)row, sizeof *row));
+    }
+    return status;
+}
+
+static struct likeness likeness_of(const struct named_row *earlier, const struct named_row *row)
+{
+    const struct traits earlier_traits = unpack_traits(earlier->packed);
+    const struct traits traits = unpack_traits(row->packed);
+
+    return traits_compare(&earlier_traits, &traits);
+}
+
+/* Rows that spell the name differently or that both have a key must have the same phone
+ * number. */
+static bool may_be_one(const struct named_row *earlier, const struct named_row *row)
+{
+    const struct likeness likeness = likeness_of(earlier, row);
+    const bool by_name = ((earlier->place ^ row->place) & NAME_MASK) == 0 &&
+                         ((earlier->packed | row->packed) & BARE_BIT) != 0;
+
+    return (earlier->packed & row->packed & NUMBERED_BIT) == 0 &&
+           (by_name ? !likeness_is_none(&likeness) : likeness.same_phone);
+}
+
+/* Return the first earlier row that may be the same person, or else a zeroed one. */
+static struct named_row find_earlier(const struct namesakes *namesakes,
+                                     const struct named_row *row)
+{
+    struct named_row first = { 0 };
+
+    for (size_t i = 0; i < namesakes->rows && first.place == 0; i++)
+        if (may_be_one(&namesakes->row[i], row))
+            first = namesakes->row[i];
+    for (int trait = 0; trait < TRAIT_COUNT && namesakes->rows_by_trait != NULL; trait++) {
+        const json_t *found = table_get(namesakes->rows_by_trait, row_key(row, trait));
+        struct named_row earlier;
+
+        if (found == NULL)
+            continue;
+        memcpy(&earlier, json_string_value(found), sizeof earlier);
+        if ((first.place == 0 || earlier.place < first.place) && may_be_one(&earlier, row))
+            first = earlier;
+    }
+    return first;
+}
 
 /* Compare a row with earlier rows of the same name.  If one may be the same person, note the
  * repeat.  If both have only a name, also add a finding with that row's line and the trait that
- * differs.  Rows that spell the name differently or that both have a key must have the same
- * phone number. */
-static enum status compare_rows(struct pass *pass, struct namesakes *namesakes, uint64_t place,
-                                uint64_t packed)
+ * differs. */
+static enum status compare_rows(struct pass *pass, struct namesakes *namesakes,
+                                const struct named_row *row)
 {
-    const struct traits traits = unpack_traits(packed);
-    const uint64_t line = without_name(place);
+    const struct named_row earlier = find_earlier(namesakes, row);
+    const uint64_t first = without_name(earlier.place);
+    const uint64_t line = without_name(row->place);
+    struct likeness likeness;
+    enum status status;
 
-    for (size_t i = 0; i < namesakes->rows; i++) {
-        const uint64_t earlier = namesakes->row[i].packed;
-        const struct traits earlier_traits = unpack_traits(earlier);
-        const struct likeness likeness = traits_compare(&earlier_traits, &traits);
-        const uint64_t first = without_name(namesakes->row[i].place);
-        const bool by_name = ((namesakes->row[i].place ^ place) & NAME_MASK) == 0 &&
-                             ((earlier | packed) & BARE_BIT) != 0;
-        const bool both_bare = (earlier & packed & BARE_BIT) != 0;
-        enum status status;
-
-        if ((i < NAMESAKES_MAX - 1 || !both_bare) &&
-            ((earlier & packed & NUMBERED_BIT) != 0 ||
-             (by_name ? likeness_is_none(&likeness) : !likeness.same_phone)))
-            continue;
-        if ((status = add_repeat(pass, line, first)) != OK || !both_bare)
-            return status;
-        return add_finding(pass, line, FINDING_NAME,
-                           likeness.differ == 0 ? 0 : likeness.other + 1ull, first);
-    }
-    if (namesakes->rows < NAMESAKES_MAX) {
-        namesakes->row[namesakes->rows].place = place;
-        namesakes->row[namesakes->rows++].packed = packed;
-    }
-    return OK;
+    if (earlier.place == 0)
+        return keep_row(namesakes, row);
+    if ((status = add_repeat(pass, line, first)) != OK ||
+        (earlier.packed & row->packed & BARE_BIT) == 0)
+        return status;
+    likeness = likeness_of(&earlier, row);
+    return add_finding(pass, line, FINDING_NAME,
+                       likeness.differ == 0 ? 0 : likeness.other + 1ull, first);
 }
 
 /* Note what a row with their name shows about the members: that one of them is in the file, or
@@ -592,28 +764,28 @@ static enum status join_name(struct pass *pass, struct namesakes *namesakes,
     if (record->high != namesakes->name) {
         namesakes->name = record->high;
         namesakes->members = namesakes->seen = namesakes->rows = 0;
+        namesakes->shapes = 0;
+        namesakes_done(namesakes);
     }
-    if ((record->low & ROW_BIT) == 0) {
-        if (namesakes->members <= NAMESAKES_MAX) {
-            namesakes->packed[namesakes->members] = record->value;
-            namesakes->numbers[namesakes->members++] = record->low;
-        }
-        return OK;
-    }
+    if ((record->low & ROW_BIT) == 0)
+        return add_namesake(pass, namesakes, record);
     if (finding == FINDING_HINT && namesakes->members > NAMESAKES_MAX)
         return OK; /* such as an office's number */
     if (finding == FINDING_NAMESAKE)
         status = note_named(pass, namesakes, record->value);
     for (size_t i = 0; i < namesakes->members && status == OK; i++)
         status = add_finding(pass, line, finding, namesakes->numbers[i], line);
-    if (status == OK && (record->value & TRAITS_BIT) != 0)
-        status = compare_rows(pass, namesakes, record->low, record->value);
-    return status;
+    if (status != OK || (record->value & TRAITS_BIT) == 0)
+        return status;
+    if (namesakes->members_by_traits != NULL &&
+        (status = find_closest(pass, namesakes, line, record->value)) != OK)
+        return status;
+    return compare_rows(pass, namesakes, &(struct named_row){ record->low, record->value });
 }
 
 static enum status join_names(struct pass *pass)
 {
-    struct namesakes namesakes = { 0 };
+    CLEANUP(namesakes_done) struct namesakes namesakes = { 0 };
     struct sort_record record;
     enum status status;
 

@@ -2,9 +2,9 @@
 /* join.h - Find the members and imported rows that share an id, an e-mail address or a name.
  *
  * The import first passes in all existing members and then all rows of the file.  join_all()
- * pairs them with a sort-merge join, so memory use stays fixed for any number of either.
- * decide.c then takes the matches (findings) of each row, in file order, and passes them to
- * match.c. */
+ * pairs them with a sort-merge join, so memory use grows only with the number of people who
+ * have one name.  decide.c then takes the matches (findings) of each row, in file order, and
+ * passes them to match.c. */
 #ifndef CHAPTERCTL_JOIN_H
 #define CHAPTERCTL_JOIN_H
 
@@ -85,6 +85,7 @@ enum finding {
     FINDING_HINT,            /* one has the phone number, or other spaces in the name */
     FINDING_MEMBERS_MAILBOX, /* a member with another name has the row's address */
     FINDING_FILES_MAILBOX,   /* rows with other names have the row's address */
+    FINDING_CLOSEST,         /* of too many namesakes, this one shares the most traits */
     FINDING_COUNT
 };
 
@@ -96,7 +97,7 @@ struct same_key {
     uint64_t first;  /* line of the first row with that key */
 };
 
-#define NAMESAKES_MAX 8 /* how many members with the same name are compared */
+#define NAMESAKES_MAX 8 /* how many members with the same name are compared one by one */
 struct findings {
     uint64_t line;
     struct same_key by[FINDING_COUNT];

@@ -279,6 +279,29 @@ static const struct candidate *best_of(const struct candidate *candidates, size_
     return best;
 }
 
+/* Match among more namesakes than the findings list. */
+static enum status find_among_many(struct import_members *members, const struct row_keys *keys,
+                                   const struct findings *findings,
+                                   struct match_verdict *verdict)
+{
+    if (findings->has[FINDING_CLOSEST]) {
+        struct candidate closest;
+        const enum status status =
+            compare_member(members, keys, findings->by[FINDING_CLOSEST].member, &closest);
+
+        if (status != OK)
+            return status;
+        if (compare_by_name(keys, &closest) == IS_THE_SAME) {
+            verdict->by_name = true;
+            verdict->by_guess = true;
+            return take(members, closest.number, findings->line, verdict);
+        }
+    }
+    ask(verdict, 0,
+        N_("many members have this name, and none of them has this e-mail address"));
+    return OK;
+}
+
 /* Match among the members who have the row's name or phone number and were not matched by a
  * stronger key. */
 static enum status find_by_name(struct import_members *members, const struct row_keys *keys,
@@ -290,11 +313,8 @@ static enum status find_by_name(struct import_members *members, const struct row
     enum status status;
     bool tie;
 
-    if (findings->namesake_count > NAMESAKES_MAX) {
-        ask(verdict, 0,
-            N_("many members have this name, and none of them has this e-mail address"));
-        return OK;
-    }
+    if (findings->namesake_count > NAMESAKES_MAX)
+        return find_among_many(members, keys, findings, verdict);
     for (size_t i = 0; i < count; i++) {
         if ((status = compare_member(members, keys, candidate_at(findings, i),
                                      &candidates[i])) != OK)

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -374,6 +375,45 @@ static void test_duplicates_in_a_file(void **state)
                (const char *[]){ "7", "duplicate: same member as row 2" });
 }
 
+#define NAMESAKES 12
+
+/* The phone number and the city tell any number of namesakes apart. */
+static void test_many_namesakes(void **state)
+{
+    static const struct known nobody[] = { { NULL, NULL, NULL, NULL } };
+    struct known members[NAMESAKES + 1] = { 0 };
+    const char *expected[NAMESAKES + 2];
+    const char *rows[NAMESAKES + 3] = { 0 };
+    char texts[NAMESAKES][3][64];
+
+    (void)state;
+    for (unsigned i = 0; i < NAMESAKES; i++) {
+        (void)snprintf(texts[i][0], 64, "01890a5d-ac96-774b-bcce-b302099a805%x", i);
+        (void)snprintf(texts[i][1], 64, "Kim Min|010 5550 %04u||%ckton", i, 'A' + i);
+        (void)snprintf(texts[i][2], 64, "||Kim Min||010 5550 %04u||%ckton", i, 'A' + i);
+        members[i] = (struct known){ texts[i][0], "", texts[i][1], "" };
+        rows[i] = texts[i][2];
+        expected[i] = "new";
+    }
+    rows[NAMESAKES] = rows[NAMESAKES - 1];
+    expected[NAMESAKES] =
+        "duplicate: no detail distinguishes this row from the same name in row 13";
+    rows[NAMESAKES + 1] = "||Kim Min||010 5550 0010|2020-03-15|Paris";
+    expected[NAMESAKES + 1] = "possible duplicate: row 12 has the same name";
+    check_rows(nobody, rows, expected);
+
+    rows[NAMESAKES] = NULL;
+    for (unsigned i = 0; i < NAMESAKES; i++)
+        expected[i] = texts[i][0] + 35;
+    check_rows(members, rows, expected);
+    check_rows(members, (const char *[]){ "||Kim Min||||Lkton", NULL },
+               (const char *[]){ "b" });
+    check_rows(members, (const char *[]){ "||Kim Min||010 5550 0011||Paris", NULL },
+               (const char *[]){ "b" });
+    check_rows(members, (const char *[]){ "||Kim Min|", NULL },
+               (const char *[]){ "possible duplicate: many members have this name" });
+}
+
 /* Two members that rows cannot tell apart; ids still can. */
 static void test_ambiguous_members(void **state)
 {
@@ -612,6 +652,7 @@ int main(void)
         cmocka_unit_test(test_values_of_members),
         cmocka_unit_test(test_spelling_of_unknown_fields),
         cmocka_unit_test(test_two_spellings),
+        cmocka_unit_test(test_many_namesakes),
         cmocka_unit_test(test_many),
     };
 
