@@ -130,10 +130,12 @@ def with_many_words(header, words):
 
 
 def check_column_of_many_words(node, page):
-    for words in (WORDS, ["Oak", "Elm", "Oak", "Elm and " * 30]):
-        text = with_many_words("Tariff", words)
-        check("no-class-column" in codes(give(node, text, options=()), "notices"), words)
-        check(codes(page.send_list(text.encode())[1]) == ["which-class"], words)
+    text = with_many_words("Tariff", ["Oak", "Elm", "Oak", "Elm and " * 30])
+    check("no-class-column" in codes(give(node, text, options=()), "notices"), "a long cell")
+    check(codes(page.send_list(text.encode())[1]) == ["which-class"], "a long cell")
+    text = with_many_words("Membership type", WORDS)
+    check("no-class-column" in codes(give(node, text, options=()), "notices"), "categories")
+    check(codes(page.send_list(with_many_words("Employer", WORDS).encode())[1]) == [], "employers")
 
 
 def check_unknown_word_after_many(node):

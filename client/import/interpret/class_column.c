@@ -103,13 +103,14 @@ void class_column_offer(const struct reading *reading, size_t at)
                                                class_of(reading, distinct_text(words, i))));
 }
 
-/* Check for a column of words that has no standard field. */
+/* Check for a column of categories, or of few words, that has no standard field. */
 static bool is_candidate(const struct reading *reading, size_t at)
 {
     const struct survey_column *column = &reading->survey->column[at];
 
     return (column->holds == HOLDS_CATEGORY ||
             (column->holds == HOLDS_OWN && !column->reasons && column->spare == HOLDS_OWN &&
+             !distinct_overflowed(&reading->values[at]) &&
              profile_mostly(&column->profile, SHAPE_WORDS) &&
              !profile_mostly(&column->profile, SHAPE_ANSWER))) &&
            at != reading->chapters_at && reading->values[at].count > 0;
