@@ -27,7 +27,9 @@
 #include <sys/param.h>
 
 #define PASS_SPACING_MS 1000
-#define READS_PER_MS 16 /* the spacing grows by 1 ms for this many members */
+/* The spacing grows by 1 ms for this many members, so that the passes take about a tenth of the
+ * time while members keep changing. */
+#define READS_PER_MS 4
 #define DERIVED_IDS_MAX 16
 #define DAY_S (24 * 3600)
 
