@@ -11,7 +11,6 @@ import csv
 import dataclasses
 import os
 import random
-import time
 
 import restores
 from control import rows
@@ -23,6 +22,7 @@ SHARES = {"lyon": 12, "fr": 8, "de": 5, "lu": 2, None: 1}  # of 28 people
 RATES = {"individual": 1250, "student": 500, "organization": 10000}  # cents
 FIRST_COUNT, DUES_DATE, ELECTION = "2031-11-15", "2032-01-15", "2032-06-15"
 IDS_PER_COMMAND = 2000
+RESTS_MAX = 30  # a few steps wait for heartbeats, which are 30 seconds apart
 
 
 @dataclasses.dataclass
@@ -129,32 +129,34 @@ class Year:
     def members(self, node):
         return rows(node.control, self.patience, chapter=node.code, private=True)
 
-    def await_figures(self, find, expected, subject):
-        """Wait until find() returns the expected value.  Skip the time in which nothing happens."""
-        deadline = time.monotonic() + self.patience
-        while (found := find()) != expected:
-            if time.monotonic() > deadline:
-                raise Failed(f"{subject}: {found}, and not {expected}")
-            time.sleep(0.1)
-            self.f.skip_a_second()
-
     def rest(self):
-        """Wait until the daemons agree, and have had nothing to do for ten of their seconds."""
-        def has_rested():
-            views = self.f.views()
-            for _ in range(10):
+        """Wait until the daemons agree, and have written nothing during their longest pauses.
+
+        Skip the time in which they are idle.  Questions would add to their work meanwhile."""
+        def heads_after(seconds):
+            for _ in range(seconds):
                 wait_until(lambda: all(is_idle(node.process.pid) for node in self.f.running()),
                            self.patience, "the daemons are idle")
                 self.f.skip_a_second()
-            return self.f.agree(self.patience) == views.get("hq")
+            return self.f.agree(self.patience)
 
-        self.await_figures(has_rested, True, "the federation rests")
+        before, after = None, heads_after(1)
+        while before != after:
+            before, after = after, heads_after(5 + len(self.people) // 4000)
+
+    def await_figures(self, find, expected, subject):
+        for _ in range(RESTS_MAX):
+            if (found := find()) == expected:
+                return
+            self.rest()
+        raise Failed(f"{subject}: {found}, and not {expected}")
 
     def counted(self, node, by, figure):
         result = self.ask(node, "counts", by=by)
         return {row["key"]: row[figure] for row in result["rows"] if row[figure]}
 
     def compare(self):
+        self.rest()
         statuses = collections.Counter(status for node in self.f.running()
                                        for _, status in self.records(node.code))
         homes = collections.Counter(map(self.home_of, self.active()))
@@ -163,7 +165,6 @@ class Year:
                                "the memberships by status at " + node.code)
             self.await_figures(lambda: self.counted(node, "chapter", "members"), homes,
                                "the members by chapter at " + node.code)
-        self.rest()
         kinds = self.ctl(self.hq, "counts")["members_by_kind"]
         equal({kind[:-1]: count for kind, count in kinds.items() if count},
               collections.Counter(person.kind for person in self.active()), "the members by kind")
@@ -268,9 +269,9 @@ def undo_a_wrong_list(year):
     """A wrong list ends the memberships of a fifth of the people."""
     wrong = year.people[::5]
     result = year.import_list(year.hq, wrong, status=lambda _: "left")
+    year.rest()
     year.await_figures(lambda: sum(year.counted(year.hq, "chapter", "members").values()),
                        len(year.people) - len(wrong), "the members after the wrong list")
-    year.rest()
     year.ctl(year.hq, "import", "undo", str(result["import_id"]))
     year.compare()
 
