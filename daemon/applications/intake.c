@@ -272,11 +272,19 @@ static enum status write_answer(struct node *node)
     }
     if (status != OK)
         return status;
-    if (!declined)
-        intake->since = answer.range.until;
+    if (declined && !intake->repeats) {
+        intake->repeats = true;
+        intake->repeat_since = intake->since;
+    }
+    intake->since = answer.range.until;
 
-    const bool goes_on = !declined && intake->since + 1 < intake->asked.until;
+    const bool goes_on = intake->since + 1 < intake->asked.until;
 
+    /* Go back only at the end, or HQ would read the same rows for each part of a long list. */
+    if (!goes_on && intake->repeats) {
+        intake->repeats = false;
+        intake->since = intake->repeat_since;
+    }
     intake->at_ms = turn_now(node) + (goes_on ? 0 : ASK_SPACING_MS);
     intake->busy_until_ms = goes_on || is_long ? turn_now(node) + NEXT_PART_MS : 0;
     intake->asked.request = 0;

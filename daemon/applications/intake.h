@@ -14,6 +14,8 @@ struct node;
 
 struct intake {
     uint64_t epoch, since;         /* HQ's feed has been dealt with up to here */
+    bool repeats;                  /* except for labels of homes, which are asked for again */
+    uint64_t repeat_since;         /* from here */
     struct applicants_range asked; /* its `request` is 0 unless an answer is due */
     bool hq_layers;                /* HQ has known about layers since position 0 */
     bool asks_after_pass;          /* refresh.h has taken the version from a member */
