@@ -216,10 +216,18 @@ def test_many_edits_after_a_restore():
         check(record(hq, ida)["email"] == "newest@example.org", record(hq, ida))
 
 
+def test_too_many_tiers_name_the_limit():
+    with Federation() as f:
+        code, _, error = f.hq.ctl("tiers", "set", *("field%d=hq" % i for i in range(65)),
+                                  check=False)
+        check(code != 0 and "at most 64 fields" in error, error)
+
+
 if __name__ == "__main__":
     main(test_a_merge_drops_no_chapter, test_a_restored_hq_finds_a_ninth_chapter,
          test_the_spelling_of_tags_among_many_members, test_the_erasure_report_counts_all_files,
          test_the_erasure_report_counts_all_names, test_open_transfers_hold_only_their_members,
          test_an_erasure_reaches_every_merged_record,
          test_an_election_keeps_a_place_for_a_dropped_class,
-         test_an_address_that_many_members_share, test_many_edits_after_a_restore)
+         test_an_address_that_many_members_share, test_many_edits_after_a_restore,
+         test_too_many_tiers_name_the_limit)
