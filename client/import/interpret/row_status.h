@@ -26,8 +26,7 @@ struct status_columns {
     bool sets_expires;
     bool sets_kind;
     bool status_for_new; /* the status is a guess and applies only to new members */
-    bool
-        overlooked; /* only uncounted values set a status; see questions_wait_if_overlooked() */
+    bool overlooked;     /* only values that were not counted set a status */
     struct distinct asked_kinds;
     size_t count;
     struct status_column column[CSV_COLUMNS_MAX];

@@ -13,8 +13,7 @@
 #include "client/import/languages/choices.h"
 #include "proto/base/array.h"
 
-#define PLAIN_NOTICED                                                                          \
-    64 /* after so many sections, a row without a sign of a heading is overlooked */
+#define PLAIN_NOTICED 64   /* after so many sections, a plain row is overlooked */
 #define SINGLES_SPARE 64   /* rows with one cell may outnumber the others by about so many */
 #define TOTAL_NOTICED 2000 /* a total below so many rows is overlooked */
 #define AMOUNT_MAX UINT64_C(99999999900) /* that amount_of() returns */
@@ -156,13 +155,14 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
         if (sections->sums[i] > AMOUNT_MAX && survey->column[i].holds != HOLDS_OWN)
             sections->sums[i] = NO_SUM;
     }
-    sum |= filled < sections->fewest && amounts + 1 == filled && is_label(survey, row);
-    if (sum &&
+    if ((sum ||
+         (filled < sections->fewest && amounts + 1 == filled && is_label(survey, row))) &&
         (filled < sections->fewest ||
          (filled == 2 && memchr(first.data, ' ', first.size) == NULL)) &&
         copy_line(first, sections->total.text)) {
         sections->total.line = row->line;
         sections->total.sum = true;
+        sections->total.adds_up = sum;
         sections->total.overlooked = survey->rows >= TOTAL_NOTICED;
     }
     if (sections->fewest == 0 || filled < sections->fewest)
@@ -453,6 +453,7 @@ static void decide_headings(struct survey *survey)
     struct sections *sections = &survey->sections;
     bool inactive = false;         /* an earlier heading may still apply */
     bool noticed_inactive = false; /* the same without the overlooked ones */
+    const char *heading = "";      /* the last one that has an answer */
 
     pass_up_unstated(sections);
     for (size_t i = 0; i < sections->count; i++) {
@@ -462,8 +463,10 @@ static void decide_headings(struct survey *survey)
         if (section->decided)
             continue;
         if (take_answer(survey, section)) {
-            if (section->stray != STRAY_NONE)
+            if (section->stray != STRAY_NONE) {
                 inactive = section->status > MEMBER_ACTIVE;
+                heading = section->text;
+            }
             if (section->stray != STRAY_NONE && !section->overlooked)
                 noticed_inactive = inactive;
             continue;
@@ -482,9 +485,11 @@ static void decide_headings(struct survey *survey)
                 noticed_inactive |= section->former;
                 continue;
             }
-            /* Until there is an answer, the row ends a section of former members. */
-            skipped |= inactive;
-            inactive = false;
+            /* Until there is an answer, the row ends a section of former members only if
+             * their heading comes again next.  Otherwise it may be a part of that section. */
+            skipped |= inactive && i + 1 < sections->count &&
+                       strcmp(sections->list[i + 1].text, heading) == 0;
+            inactive &= !skipped;
         }
         section->decided = skipped;
         section->stray = skipped ? STRAY_OTHER : STRAY_NONE;
@@ -507,7 +512,8 @@ void sections_finish(struct survey *survey)
         questions_choice(questions, "empty", slice_of_text(sections->total.text),
                          "A total. Skip the row");
         offer_member(questions, sections->total.text);
-        if (questions_wait_if_overlooked(questions, sections->total.overlooked)) {
+        if (questions_wait_if_overlooked(questions, sections->total.overlooked) &&
+            sections->total.adds_up) {
             sections->total.decided = true;
             sections->total.stray = STRAY_OTHER;
         }

@@ -29,7 +29,8 @@ struct section {
     bool heading;      /* has a word such as "members", or spans several columns */
     bool odd;          /* may be a heading, and its words are not known to be harmless */
     bool apart;        /* follows an empty line */
-    bool sum;          /* has the sum of a column */
+    bool sum;          /* may be a total */
+    bool adds_up;      /* has the exact sum of a column */
     bool overlooked;   /* see questions_wait_if_overlooked() */
     bool decided;      /* stray is set */
     enum stray stray;

@@ -165,6 +165,22 @@ static void test_headings(void **state)
     assert_string_equal(from_end(0), "left");
 }
 
+static void test_towns_below_former_members(void **state)
+{
+    (void)state;
+    begin("name|email|country");
+    for (int i = 0; i < 80; i++) {
+        if (i == 75)
+            add("Former members||");
+        add("%s||", word(i));
+        for (int member = 0; member < 4; member++)
+            add_member("FR");
+    }
+    read_list(UNATTENDED, "left = Former members", "status");
+    assert_string_equal(asked, "~section-heading");
+    assert_string_equal(from_end(0), "left");
+}
+
 static void test_heading_after_bare_names(void **state)
 {
     (void)state;
@@ -210,6 +226,14 @@ static void test_total(void **state)
     read_list(UNATTENDED, "no_payments = Fee\nempty = Yhteensa", "name");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(0), "skipped");
+
+    /* A firm without an address only looks like a total. */
+    begin("name|email|Fee");
+    for (int i = 0; i < 2000; i++)
+        add_member("10");
+    add("Siemens||250");
+    read_list(UNATTENDED, "no_payments = Fee", "name");
+    assert_string_equal(from_end(0), "Siemens");
 }
 
 static void test_unpaid_after_many_amounts(void **state)
@@ -305,6 +329,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_headings),
+        cmocka_unit_test(test_towns_below_former_members),
         cmocka_unit_test(test_heading_after_bare_names),
         cmocka_unit_test(test_total),
         cmocka_unit_test(test_unpaid_after_many_amounts),
