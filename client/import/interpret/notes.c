@@ -31,11 +31,11 @@ void note_columns(struct import *import)
         meant = words_nearest(column->folded, columns_canonical, columns_canonical_count);
         if (meant == NULL)
             notices_add(&import->notices, 0, column->header, "column-kept",
-                        "column %s is kept as a custom field that only this chapter can see",
+                        "column %s is kept as a custom field, which is private by default",
                         column->name);
         else
             notices_add(&import->notices, 0, column->header, "column-kept",
-                        "column %s is kept as a custom field that only this chapter can see "
+                        "column %s is kept as a custom field, which is private by default "
                         "(did you mean %s?)",
                         column->name, meant);
     }
