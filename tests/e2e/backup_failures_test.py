@@ -86,6 +86,7 @@ def test_two_days_of_failures():
         said = "failing since 2031-06-03: %s does not exist" % disk
         check(code == 1 and said in line and not finding["ok"] and said in finding["text"],
               (line, finding))
+        check("last tried on 2031-06-05" in line, line)
         check("\nchapterd_backup_due 1\n" in metrics and
               '\nchapterd_backup_failing_seconds{cause="missing"} 173' in metrics, metrics)
         backup = hq.ask("status")["node"]["backup"]

@@ -243,13 +243,14 @@ static void describe_failure(struct node *node, char out_text[BACKUPS_TEXT_SIZE]
                              char out_remedy[BACKUPS_TEXT_SIZE])
 {
     const struct backup_fault *fault = &node->auto_backup->fault;
-    char buffer[BACKUP_FAULT_TEXT_SIZE], date[DATE_TEXT_SIZE];
+    char buffer[BACKUP_FAULT_TEXT_SIZE], date[DATE_TEXT_SIZE], last[DATE_TEXT_SIZE];
     const char *cause = backup_fault_text(fault, buffer);
 
     if (auto_backup_keeps_failing(node))
         (void)snprintf(out_text, BACKUPS_TEXT_SIZE,
-                       "automatic backups have been failing since %s: %s",
-                       failure_date(node, date), cause);
+                       "automatic backups have been failing since %s: %s (last tried on %s)",
+                       failure_date(node, date), cause,
+                       date_format((int32_t)(node->auto_backup->last_s / DATE_SECONDS), last));
     else
         (void)snprintf(out_text, BACKUPS_TEXT_SIZE, "the last automatic backup failed: %s",
                        cause);

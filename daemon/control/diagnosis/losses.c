@@ -158,12 +158,12 @@ static void add_lost_rolls(struct node *node, bool is_alarm, struct listing *lis
 
         if (roll_custody_of(node, &calendar->list[i]) != ROLL_LOST)
             continue;
-        (void)snprintf(
-            remedy, sizeof remedy,
-            "restore a backup that was made after the count, if you have one. "
-            "Otherwise tell the organizers of the election. HQ can still list the "
-            "voters whose names and end dates it sees: chapterctl roll export %s --all",
-            date_format(calendar->list[i].date, date));
+        (void)snprintf(remedy, sizeof remedy,
+                       "restore a backup that was made after the count, if you have one. "
+                       "Otherwise tell the organizers of the election. To list the "
+                       "voters whose names and end dates HQ sees, run this at HQ: chapterctl "
+                       "roll export %s --all",
+                       date_format(calendar->list[i].date, date));
         alarm_add(list, ALARM("roll-lost", .date = date, .mild = !is_alarm), remedy,
                   "the voter roll of %s is lost, so this node cannot export it or make proofs "
                   "for its voters. The signed count and the proofs that were already handed "
