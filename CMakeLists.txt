@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 cmake_minimum_required(VERSION 3.22)
-project(chapterd VERSION 1.8.0 LANGUAGES C)
+project(chapterd VERSION 1.9.0 LANGUAGES C)
 
 option(CHAPTERD_WERROR "Treat warnings as errors (continuous integration)" OFF)
 if(PROJECT_IS_TOP_LEVEL)
