@@ -24,9 +24,9 @@
 #include "daemon/turn/turn.h"
 
 #define SURPLUS_PAUSE_MS 3000 /* for the changes that HQ has written again to arrive */
-#define LIMIT_FACTOR                                                                           \
-    0x9e3779b97f4a7c15u   /* keeps changes of the two limits from canceling out */
-#define UNREAD UINT64_MAX /* not 0, to which a dropped turn can take the copy back */
+#define UNREAD UINT64_MAX     /* not 0, to which a dropped turn can take the copy back */
+/* This keeps changes of the two limits from canceling out in the hash. */
+#define LIMIT_FACTOR 0x9e3779b97f4a7c15u
 
 void applications_forget(struct node *node)
 {

@@ -17,8 +17,8 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
-/* The setting store_size allows a larger store than the default.  A small entry takes a few times
- * as much space in LMDB's pages as in a backup. */
+/* The setting store_size allows a larger store than the default.  A small entry takes a few
+ * times as much space in LMDB's pages as in a backup. */
 static uint64_t map_size_for(const struct byte_range *bytes)
 {
     const uint64_t defaults = 1 + bytes->size / (STORE_SIZE_DEFAULT / 4);
