@@ -103,7 +103,7 @@ static void place(struct field *fields, size_t count, struct field *field, uint8
         LOG_WARNING,
         "event=field_not_recovered field=\"%.*s\" remedy=\"Shorten the longest notes, and "
         "import this field again from your spreadsheet. The recovery left out one member's "
-        "value, because it may no longer be shared and their private fields are full.\"",
+        "value, because the field is private and the member's private fields are full.\"",
         (int)field->name.size, (const char *)field->name.data);
 }
 

@@ -64,9 +64,9 @@ void questions_choice_accept(struct questions *questions, const char *label);
 void questions_only_rejects(struct questions *questions);
 /* If `waits` is set, let the import go on, also a source's.  The node reports the question. */
 void questions_wait_if(struct questions *questions, bool waits);
-/* Let the question wait in an unattended import if it is about something `overlooked`.  That is
- * a finding so far into a long list that released versions import the list without noticing it,
- * and such an import must not begin to stop.  Return whether the question waits. */
+/* Let the question wait in an unattended import if its finding is `overlooked`, which means far
+ * down a long list.  Scripts rely on such lists being imported, so they must not stop (see
+ * "Unattended lists" in doc/import.md).  Return whether the question waits. */
 bool questions_wait_if_overlooked(struct questions *questions, bool overlooked);
 
 /* Check whether the user has chosen to go on despite the question with this code. */
