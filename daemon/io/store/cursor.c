@@ -22,8 +22,11 @@ enum status store_cursor_open(struct store_txn *txn, uint32_t generation, unsign
 static enum status next_row(struct store_cursor *cursor, struct change *out_change)
 {
     uint8_t buffer[ROW_KEY_SIZE];
+    const struct slice first = row_key(buffer, cursor->generation, cursor->after + 1);
     struct table_scan scan = { .cursor = cursor->handle,
+                               .from = first,
                                .started = cursor->started,
+                               .prefix = slice_of(first.data, sizeof cursor->generation),
                                .table = TABLE_RECORDS,
                                .deferred = cursor->deferred };
     struct slice key;
@@ -33,8 +36,6 @@ static enum status next_row(struct store_cursor *cursor, struct change *out_chan
 
     if (!cursor->started && cursor->after == UINT64_MAX)
         return NOT_FOUND; /* there is no higher sequence number */
-    if (!cursor->started)
-        scan.from = row_key(buffer, cursor->generation, cursor->after + 1);
     cursor->started = true;
     if ((status = table_scan_next(&scan, &key, &value)) != OK ||
         (status = row_decode(key, value, &generation, out_change)) != OK)

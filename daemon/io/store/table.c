@@ -254,16 +254,20 @@ static enum status scan_to(struct table_scan *scan, MDB_cursor_op op, struct sli
     MDB_val k = val_of(scan->from);
     MDB_val v;
 
-    do {
+    for (;;) {
         const int code = mdb_cursor_get(scan->cursor, &k, &v, op);
 
         if (code != 0)
             return status_of_lmdb(code);
         *out_key = slice_of_val(&k);
         *out_value = slice_of_val(&v);
+        if (deferred_get(scan->deferred, scan->table, *out_key, out_value) != NOT_FOUND)
+            return OK;
+        /* Thousands of deferred deletions may follow the keys that the caller wants. */
+        if (scan->prefix.size != 0 && !slice_begins(*out_key, scan->prefix))
+            return NOT_FOUND;
         op = op == MDB_LAST || op == MDB_PREV ? MDB_PREV : MDB_NEXT;
-    } while (deferred_get(scan->deferred, scan->table, *out_key, out_value) == NOT_FOUND);
-    return OK;
+    }
 }
 
 static enum status next_stored(struct table_scan *scan, struct slice *out_key,

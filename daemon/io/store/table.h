@@ -44,6 +44,8 @@ struct table_scan {
     MDB_cursor *cursor;
     struct slice from; /* not copied; must stay valid until the first step */
     bool started;
+    /* If not empty, the scan may end at a key without this prefix. */
+    struct slice prefix;
     enum table table;
     struct deferred *deferred;
     /* In by_id: LMDB's next entry, while deferred insertions are returned before it. */
