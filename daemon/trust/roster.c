@@ -51,9 +51,10 @@ static void correct_hq(const struct node *node, struct roster_entry *entry)
         entry->bytes_max = FEED_BYTES_MAX_DEFAULT;
 }
 
-/* Every roster entry gets a feed, so feeds_find() succeeds for any code in the roster. */
+/* Every roster entry gets a feed, so feeds_find() succeeds for any code in the roster.  `id` is
+ * NULL if the entry is not from HQ's feed. */
 static enum status roster_push(struct node *node, const struct roster_entry *entry,
-                               bool present)
+                               const uint8_t *id)
 {
     struct roster_node **grown;
     struct roster_node *added;
@@ -70,7 +71,9 @@ static enum status roster_push(struct node *node, const struct roster_entry *ent
     if ((added = calloc(1, sizeof *added)) == NULL)
         return NO_MEMORY;
     added->entry = *entry;
-    added->present = present;
+    added->present = id != NULL;
+    if (id != NULL)
+        memcpy(added->id, id, ID_SIZE);
     if (node->hq_connection->stated.serial != 0 && strcmp(entry->code, "hq") == 0)
         correct_hq(node, &added->entry);
     while (at < node->roster->count && strcmp(grown[at]->entry.code, entry->code) == 0)
@@ -159,7 +162,7 @@ static enum status add_known(struct node *node)
         memcpy(entry.address, node->self->hq_address, sizeof entry.address);
         entry.epoch = 1;
         entry.instance = 1;
-        if ((status = roster_push(node, &entry, false)) != OK)
+        if ((status = roster_push(node, &entry, NULL)) != OK)
             return status;
     }
     if (roster_find(node, node->self->code) == NULL) {
@@ -170,7 +173,7 @@ static enum status add_known(struct node *node)
         memcpy(entry.curve_key, node->self->identity.curve_public, KEY_SIZE);
         entry.epoch = 1;
         entry.instance = 1;
-        return roster_push(node, &entry, false);
+        return roster_push(node, &entry, NULL);
     }
     return OK;
 }
@@ -213,7 +216,7 @@ static enum status read_entries(struct node *node, struct store_txn *txn, uint32
         }
         if (entry.custody && strcmp(entry.code, node->self->code) == 0)
             undo_custody(node, &entry);
-        status = roster_push(node, &entry, true);
+        status = roster_push(node, &entry, change.id);
         if (status == TOO_LARGE) /* more chapters than the protocol allows */
             log_event(LOG_WARNING, "event=roster_entry_ignored chapter=%s chapters_max=%d",
                       entry.code, ORIGINS_MAX);
@@ -260,6 +263,16 @@ enum status roster_load(struct node *node)
     return OK;
 }
 
+static bool has_all_entries(const struct roster *roster, struct store_txn *txn)
+{
+    struct store_row row;
+
+    for (size_t i = 0; i < roster->count; i++)
+        if (store_get_row(txn, roster->generation, roster->list[i]->id, &row) != OK)
+            return false;
+    return true;
+}
+
 /* Check whether HQ's feed has only gained rows since the list was read, and no roster entry. */
 static bool is_unchanged(const struct node *node)
 {
@@ -274,9 +287,11 @@ static bool is_unchanged(const struct node *node)
     if (roster->generation != hq->stored.tier[TIER_FEDERATION].generation ||
         key_notice_compare(&roster->key_notice, &node->hq_connection->stated) != 0 ||
         roster->epoch != mark->epoch || roster->seq >= mark->seq ||
-        roster->seq < mark->horizon || !roster_find(node, "hq")->present ||
-        !roster_find(node, node->self->code)->present ||
+        !roster_find(node, "hq")->present || !roster_find(node, node->self->code)->present ||
         store_begin_read(node->turn->store, &txn) != OK)
+        return false;
+    /* The horizon may have passed the tombstone of an entry. */
+    if (roster->seq < mark->horizon && !has_all_entries(roster, &txn))
         return false;
     status =
         store_cursor_open(&txn, roster->generation, TIERS_FEDERATION, roster->seq, &cursor);

@@ -19,7 +19,8 @@ struct node;
 
 struct roster_node {
     struct roster_entry entry;
-    bool present; /* it is in HQ's feed; this node and HQ have entries before that */
+    bool present;        /* it is in HQ's feed; this node and HQ have entries before that */
+    uint8_t id[ID_SIZE]; /* of its record there */
 };
 
 struct roster {
