@@ -14,8 +14,10 @@
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
 #include "daemon/days/homes.h"
+#include "daemon/days/rolls.h"
 #include "daemon/days/voters.h"
 #include "daemon/dissolution/dissolution.h"
+#include "daemon/dissolution/moved.h"
 #include "daemon/erasure/confirmations.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/erasure/files.h"
@@ -375,8 +377,10 @@ void node_close(struct node **node_pointer)
     jobs_drop_all(node);
     serve_drop_all(node);
     outgoing_done(node->outgoing_indexes);
+    rolls_done(node->rolls);
     addresses_done(node->addresses);
     dissolution_done(node->dissolution);
+    moved_done(node->moved_counts);
     batch_forget(node);
     free(node->batch);
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {

@@ -30,14 +30,13 @@ enum roll_custody roll_custody_of(struct node *node, const struct calendar_day *
 {
     const int32_t date = day->date;
     struct ledger_entry own;
-    struct roll_line line;
     uint64_t saved = 0;
 
     if (day->purpose != FOR_ELECTION || date <= node->calendar->newest - ROLL_KEPT_DAYS ||
         !get_own_tally(node, date, &own) || !own.record.tally.has_roll ||
         kinds_sum(own.record.tally.active) == 0)
         return ROLL_NONE;
-    if (rolls_prove(node, &own.record.tally, NULL, &line) == MISMATCH)
+    if (rolls_has(node, &own.record.tally) == MISMATCH)
         return ROLL_LOST;
     return store_get_meta_uint(&node->turn->txn, META_ROLLS_SAVED, &saved) == OK &&
                    saved >= (uint64_t)date

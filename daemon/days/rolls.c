@@ -111,6 +111,11 @@ static size_t blocks_of(uint64_t size)
 
 /* --- forgetting --------------------------------------------------------------------------- */
 
+void rolls_done(struct rolls *rolls)
+{
+    id_table_done(&rolls->whole);
+}
+
 static enum status forget_between(struct node *node, int32_t first, int32_t last)
 {
     char name[META_NAME_SIZE];
@@ -118,6 +123,7 @@ static enum status forget_between(struct node *node, int32_t first, int32_t last
     struct slice value;
     enum status status = store_delete_meta(&node->turn->txn, name_of(first, 0, name));
 
+    rolls_done(node->rolls);
     (void)name_of(last + 1, 0, end);
     while (status == OK &&
            (status = store_next_meta(&node->turn->txn, META_ROLL, name, name, &value)) == OK &&
@@ -438,4 +444,18 @@ enum status rolls_prove(struct node *node, const struct tally *tally, const uint
         status = MISMATCH;
     free(roots);
     return status == OK && id != NULL && out->number == 0 ? NOT_FOUND : status;
+}
+
+enum status rolls_has(struct node *node, const struct tally *tally)
+{
+    struct id_table *whole = &node->rolls->whole;
+    const struct id_entry *known = id_table_next(whole, tally->roll, NULL);
+    struct roll_line line;
+
+    _Static_assert(HASH_SIZE == 2 * ID_SIZE, "a root fills one entry");
+    if (known != NULL && memcmp(known->id, tally->roll + ID_SIZE, ID_SIZE) == 0)
+        return OK;
+    const enum status status = rolls_prove(node, tally, NULL, &line);
+
+    return status == OK ? id_table_add(whole, tally->roll, tally->roll + ID_SIZE) : status;
 }

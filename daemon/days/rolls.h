@@ -8,6 +8,7 @@
 #define CHAPTERD_DAYS_ROLLS_H
 
 #include "daemon/io/store.h"
+#include "daemon/own/id_table.h"
 #include "proto/members/roll.h"
 
 struct node;
@@ -33,6 +34,11 @@ struct roll_block {
     size_t count;
 };
 
+struct rolls {
+    struct id_table whole; /* the roots that rolls_has() has checked, each as key and id */
+};
+
+void rolls_done(struct rolls *rolls);
 /* Create a random token for each active member just counted, and put the roll's root in the
  * tally.  Returns MISMATCH, and stores nothing, if the members no longer fit its breakdown. */
 enum status rolls_freeze(struct node *node, struct tally_record *record) MUST_CHECK;
@@ -58,6 +64,8 @@ enum status rolls_next_date(struct store_txn *txn, int32_t after, int32_t *out_d
  * is given, also build that member's proof, or return NOT_FOUND if they are not on the roll. */
 enum status rolls_prove(struct node *node, const struct tally *tally, const uint8_t *id,
                         struct roll_line *out) MUST_CHECK;
+/* Check the same, but read a roll only once until some roll is deleted. */
+enum status rolls_has(struct node *node, const struct tally *tally) MUST_CHECK;
 
 /* Blank erased members in a few blocks, and advance `after`, which is "" at first.  Returns
  * AGAIN if more may follow.  The turn must already be writing. */

@@ -453,7 +453,7 @@ void dissolution_restart(struct node *node)
     dissolution->at_ms = turn_now(node) + ROUND_SPACING_MS;
     node->pending_work->custody_known = false;
     for (size_t i = 0; i < ORIGINS_MAX; i++)
-        dissolution->feeds[i].known = dissolution->feeds[i].moved.known = false;
+        dissolution->feeds[i].known = false;
 }
 
 /* --- commands ----------------------------------------------------------------------------- */

@@ -35,20 +35,6 @@ struct dissolution_findings {
     enum dissolution_obstacle obstacle;
 };
 
-/* The members whom a new chapter has accepted (moved.h). */
-struct moved {
-    uint64_t members; /* of any status */
-    uint64_t active;
-    uint64_t active_by_kind[KIND_COUNT];
-};
-
-/* The last count of one feed.  It holds while that feed and HQ's have these heads. */
-struct moved_count {
-    bool known;
-    uint8_t heads[2][HASH_SIZE];
-    struct moved moved;
-};
-
 struct dissolution_feed {
     struct dissolution_findings found; /* by the last walk */
     bool known;                        /* no command or rewrite has outdated `found` */
@@ -56,7 +42,6 @@ struct dissolution_feed {
     bool merges;                       /* the operator wants them merged with direct members */
     uint64_t walked_at; /* the sum of this feed's and HQ's sequence numbers at that walk */
     int64_t moved_ms;   /* when a walk last found more members who have moved */
-    struct moved_count moved; /* kept by moved.c, at every node */
 };
 
 /* The walk in progress. */

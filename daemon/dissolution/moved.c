@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* moved.c - Look up a dissolved chapter's members in HQ's record of their moves. */
 #include "daemon/dissolution/moved.h"
+#include "daemon/dissolution/whereabouts.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <string.h>
@@ -50,33 +53,99 @@ enum status moved_walk(struct node *node, uint32_t feed, joined_visit *visit, vo
     return status;
 }
 
-static enum status add_member(void *context, uint32_t feed, const struct member_facts *facts,
-                              uint64_t count)
-{
-    struct moved *moved = context;
+/* --- counting ----------------------------------------------------------------------------- */
 
-    (void)feed;
-    moved->members += count;
-    if (facts->status == MEMBER_ACTIVE) {
-        moved->active += count;
-        moved->active_by_kind[facts->kind] += count;
+static void forget(struct moved_count *count)
+{
+    id_table_done(&count->members);
+    id_table_done(&count->counted);
+    *count = (struct moved_count){ .known = false };
+}
+
+void moved_done(struct moved_counts *counts)
+{
+    for (size_t i = 0; i < ORIGINS_MAX; i++)
+        forget(&counts->feeds[i]);
+}
+
+/* Add the member if they have moved.  Returns MISMATCH if a counted move was taken back. */
+static enum status check_member(struct node *node, uint32_t feed, struct moved_count *count,
+                                const uint8_t id[ID_SIZE])
+{
+    const bool has_moved = moved_has(node, node->feeds->list[feed], id);
+    struct member_facts facts;
+    struct change member;
+
+    if (id_table_next(&count->counted, id, NULL) != NULL)
+        return has_moved ? OK : MISMATCH;
+    if (!has_moved || !typed_records_get(node, feed, RECORD_MEMBER, id, &member))
+        return OK;
+    member_facts_of(member.value[TIER_FEDERATION], &facts);
+    count->moved.members++;
+    if (facts.status == MEMBER_ACTIVE) {
+        count->moved.active++;
+        count->moved.active_by_kind[facts.kind]++;
     }
-    return OK;
+    return id_table_add(&count->counted, id, id);
+}
+
+static enum status count_all(struct node *node, uint32_t feed, struct moved_count *count)
+{
+    const uint32_t generation =
+        node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
+    uint8_t after[ID_SIZE] = { 0 };
+    uint8_t arrival[ID_SIZE];
+    uint8_t id[ID_SIZE];
+    enum status status;
+
+    forget(count);
+    while ((status = store_next_id(&node->turn->txn, generation, after, id)) == OK) {
+        memcpy(after, id, ID_SIZE);
+        erased_record_id(RECORD_ARRIVAL, id, arrival);
+        if ((status = id_table_add(&count->members, arrival, id)) != OK ||
+            (status = check_member(node, feed, count, id)) != OK)
+            return status;
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status follow_hq(struct node *node, uint32_t feed, struct moved_count *count)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    struct change row;
+    enum status status = store_cursor_open(&node->turn->txn, count->hq_basis.generation,
+                                           TIERS_FEDERATION, count->hq_seq, &cursor);
+
+    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK) {
+        if (row.type != RECORD_ARRIVAL && row.type != RECORD_DEPARTURE)
+            continue;
+        typed_records_mark_id(RECORD_ARRIVAL, row.id); /* the two ids differ only in the mark */
+        const struct id_entry *member = id_table_next(&count->members, row.id, NULL);
+
+        if (member != NULL)
+            status = check_member(node, feed, count, member->id);
+    }
+    return status == NOT_FOUND ? OK : status;
 }
 
 struct moved moved_from(struct node *node, uint32_t feed)
 {
-    struct moved_count *last = &node->dissolution->feeds[feed].moved;
-    struct moved_count now = { .known = false };
+    struct moved_count *count = &node->moved_counts->feeds[feed];
 
-    if (!is_passed_on(node, node->feeds->list[feed]))
-        return now.moved;
-    memcpy(now.heads[0], feeds_mark(node, feed, TIER_FEDERATION)->hash, HASH_SIZE);
-    memcpy(now.heads[1], feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION)->hash,
-           HASH_SIZE);
-    if (!last->known || memcmp(last->heads, now.heads, sizeof now.heads) != 0) {
-        now.known = moved_walk(node, feed, add_member, &now.moved) == OK;
-        *last = now;
-    }
-    return last->moved;
+    if (!is_passed_on(node, node->feeds->list[feed]) || turn_read(node) == NULL)
+        return (struct moved){ .members = 0 };
+    const uint32_t hq = feeds_find(node, "hq");
+    const struct feed_basis hq_basis = feed_basis_of(node, hq, TIER_FEDERATION);
+    const struct feed_mark *hq_mark = feeds_mark(node, hq, TIER_FEDERATION);
+    const uint8_t *head = feeds_mark(node, feed, TIER_FEDERATION)->hash;
+    const bool may_follow = count->known && memcmp(count->head, head, HASH_SIZE) == 0 &&
+                            feed_basis_equal(count->hq_basis, hq_basis) &&
+                            count->hq_seq >= hq_mark->horizon;
+
+    count->known = (may_follow && follow_hq(node, feed, count) == OK) ||
+                   count_all(node, feed, count) == OK;
+    memcpy(count->head, head, HASH_SIZE);
+    count->hq_basis = hq_basis;
+    count->hq_seq = hq_mark->seq;
+    return count->moved;
 }
