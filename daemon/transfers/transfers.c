@@ -27,6 +27,8 @@
 
 #include <sodium.h>
 
+/* An erasure follows only TRAIL_STOPS_MAX moves.  The rest is left for dissolutions. */
+#define TRANSFERS_MAX 50
 #define LOG_LINES_MAX 100 /* in each period */
 #define LOG_PERIOD_MS 60000
 #define RECORDS_PER_ARRIVAL 2 /* the member and the arrival */
@@ -299,6 +301,16 @@ static void choose_id(struct node *node, struct transfer *transfer)
     transfer_mark_id(transfer);
 }
 
+static bool has_moved_too_often(struct node *node, const uint8_t member[ID_SIZE])
+{
+    struct trail_stop stop = trail_here(node, member);
+    int moves = 0;
+
+    while (moves < TRANSFERS_MAX && trail_go_back(node, &stop))
+        moves++;
+    return moves == TRANSFERS_MAX;
+}
+
 enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE],
                             const struct transfer_offer *offer, struct write_result *result)
 {
@@ -306,6 +318,9 @@ enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE],
     struct transfer_view view;
     enum status status;
 
+    if (has_moved_too_often(node, member))
+        return refuse(result, "that member has been transferred 50 times, which is the limit. "
+                              "Remove the member, and let the new chapter add them");
     if (transfer_view_of_member(node, member, &view)) {
         if (view.old.state != TRANSFER_REFUSED)
             return refuse(result, "that member's previous transfer has not finished yet");

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* caps_test.c - Test that a fixed limit loses nothing, where real daemons reach it slowly. */
-#include "tests/store/node_fixture.h"
+#include "tests/store/peer_fixture.h"
 
+#include "daemon/gate/trail.h"
 #include "daemon/gate/uncertain.h"
 #include "daemon/hq/token_use.h"
 #include "daemon/members/tiers_narrow.h"
+#include "daemon/own/fields.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/retained.h"
+#include "daemon/transfers/transfers.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 
@@ -98,12 +101,42 @@ static void test_every_reused_invitation_has_an_alarm(void **state)
                      before + 20);
 }
 
+/* An erasure could not follow a much longer trail. */
+static void test_the_fifty_first_transfer_is_refused(void **state)
+{
+    const struct transfer_offer offer = { .to = "fr" };
+    const struct member members[] = { { .name = "Ana Roy" }, { .name = "Bo Roy" } };
+    struct hq *hq = *state;
+    uint8_t ids[2][ID_SIZE];
+
+    (void)enrol(hq, "fr");
+    const struct reply added = answer_to(hq, ask_put(hq, members, 2));
+
+    for (uint8_t i = 0; i < 2; i++) {
+        assert_true(
+            uuid_parse(mp_map_text(element_of(added.result, "results", i), "id"), ids[i]));
+        struct trail_stop stop = trail_here(hq->node, ids[i]);
+        struct write_result result = { .status = OK };
+
+        for (uint8_t moves = 0; moves < 49 + i; moves++) {
+            const struct trail_stop former = { .chapter = "hq", .member = { 1, i, moves } };
+
+            assert_ok(trail_put(hq->node, RECORD_ARRIVAL, stop.member, &former));
+            stop = former;
+        }
+        assert_status(transfers_offer(hq->node, ids[i], &offer, &result),
+                      i == 0 ? OK : REFUSED);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_earlier_notes_of_edited_fields, hq_new, hq_free),
         cmocka_unit_test(test_a_field_that_overflows_a_tier),
         cmocka_unit_test_setup_teardown(test_every_reused_invitation_has_an_alarm, hq_new,
+                                        hq_free),
+        cmocka_unit_test_setup_teardown(test_the_fifty_first_transfer_is_refused, hq_new,
                                         hq_free),
     };
 
