@@ -2,7 +2,10 @@
 /* schedule.c - Examine transfers in slices, and take the steps that are due. */
 #include "daemon/transfers/schedule.h"
 #include "daemon/members/lapse.h"
+#include "daemon/own/batch.h"
 #include "daemon/records/day_start.h"
+#include "daemon/sync/serve.h"
+#include "daemon/transfers/involvement.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/signing.h"
@@ -12,8 +15,9 @@
 
 #define LOOK_SPACING_MS 50    /* minimum time between checks, however fast feeds advance */
 #define LOOK_INTERVAL_MS 2000 /* time and heartbeats can also trigger a step */
-#define SLICE_IDS 256         /* transfers examined at a time */
-#define SLICE_ROWS 4096       /* changes of another feed read at a time */
+#define HQ_RETRY_MS 5
+#define SLICE_IDS 256   /* transfers examined at a time */
+#define SLICE_ROWS 4096 /* changes of another feed read at a time */
 /* A long pass is followed by a long pause, so that thousands of offers that wait for an answer
  * cost little. */
 #define IDS_PER_PAUSE_MS 10
@@ -170,7 +174,7 @@ int64_t transfers_next_ms(const struct node *node)
     int64_t due_ms = pass_due_ms(schedule);
 
     if (schedule->more)
-        return schedule->looked_ms;
+        return schedule->looked_ms + (schedule->awaits_hq ? HQ_RETRY_MS : 0);
     if (schedule->is_held)
         return schedule->looked_ms +
                (node->pending_work->transfers_known ? LOOK_INTERVAL_MS : LOOK_SPACING_MS);
@@ -182,13 +186,12 @@ int64_t transfers_next_ms(const struct node *node)
 }
 
 /* Without a transfer, only a change of this node's own feed calls for a pass, and only if
- * the feed has transfer records or their tombstones. */
+ * the feed has gained a transfer record. */
 static void look_for_first(struct node *node, struct schedule *schedule)
 {
-    struct typed_records first = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
-
     node->pending_work->transfers_known = true;
-    if (schedule->own_seq != feeds_own_mark(node)->seq && next_id(node, first.after))
+    if (schedule->own_seq != feeds_own_mark(node)->seq &&
+        involvement_in(node, node->feeds->own))
         schedule->news = true;
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
         schedule->partners[i].seen_seq =
@@ -213,7 +216,9 @@ void transfers_turn(struct node *node)
                         lapse_holds(node);
     if (schedule->is_held)
         return;
-    schedule->more = lost_fields_slice(node);
+    /* If HQ fell far behind during a merger, it would have to copy the whole feed. */
+    schedule->awaits_hq = serve_hq_falls_behind(node, batch_newest_seq(node));
+    schedule->more = schedule->awaits_hq || lost_fields_slice(node);
     if (schedule->more)
         return;
     for (uint32_t i = 0; schedule->any && i < node->feeds->replica.feed_count; i++)

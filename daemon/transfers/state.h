@@ -6,6 +6,7 @@
 #define CHAPTERD_TRANSFERS_STATE_H
 
 #include "daemon/core/transfer.h"
+#include "daemon/transfers/involvement.h"
 #include "daemon/transfers/lost_fields.h"
 
 /* What this node remembers about another chapter. */
@@ -17,10 +18,11 @@ struct partner {
 };
 
 struct schedule {
-    bool any;     /* this node's feed may have a transfer record */
-    bool news;    /* something has changed since the last pass began */
-    bool more;    /* the last turn left work */
-    bool is_held; /* this node could not write at the last check */
+    bool any;       /* this node's feed may have a transfer record */
+    bool news;      /* something has changed since the last pass began */
+    bool more;      /* the last turn left work */
+    bool is_held;   /* this node could not write at the last check */
+    bool awaits_hq; /* HQ was far behind this node's feed at the last check */
     int64_t looked_ms;
     /* The pass. */
     bool is_passing, found;
@@ -34,6 +36,7 @@ struct schedule {
 struct transfers {
     struct schedule schedule;
     struct lost_fields lost_fields;
+    struct involvement involvement[ORIGINS_MAX]; /* by feed */
     uint64_t batch_seq; /* of this node's feed when the acceptance of a batch began */
     uint64_t awaited; /* accepted members who have not arrived yet, and need room in the feed */
     int64_t logged_ms; /* when the present count of log lines began */

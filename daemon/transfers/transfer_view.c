@@ -9,6 +9,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/records/feed_end.h"
 #include "daemon/sync/beats.h"
+#include "daemon/transfers/involvement.h"
 #include "daemon/transfers/state.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -150,8 +151,7 @@ static bool take_if_mine(struct node *node, uint32_t feed, const struct change *
 {
     struct transfer transfer;
 
-    if (!transfer_read(record, node->feeds->list[feed]->replica.feed.origin, &transfer) ||
-        (feed != node->feeds->own && strcmp(transfer.to, node->self->code) != 0))
+    if (!involvement_read(node, feed, record, &transfer))
         return false;
     transfer_view_take(node, &transfer, out_view);
     return true;
@@ -188,26 +188,27 @@ bool transfer_view_own(struct node *node, const uint8_t id[ID_SIZE],
            take_if_mine(node, node->feeds->own, &record, out_view);
 }
 
-/* Return the feed after that of `code`: the other chapters in order of code, then this node's.
- * The order does not depend on when this node learned of a chapter. */
-static uint32_t next_feed(const struct node *node, const char *code)
+/* Return the feed after that of `code`: the other chapters in order of code, if they have a
+ * transfer of this chapter, then this node's.  The order does not depend on when this node
+ * learned of a chapter. */
+static uint32_t next_feed(struct node *node, const char *code)
 {
     if (strcmp(code, node->self->code) == 0)
         return NO_PEER;
     for (size_t i = 0; i < node->roster->count; i++) {
         const char *other = node->roster->list[i]->entry.code;
+        const uint32_t feed = strcmp(other, code) > 0 ? feeds_find(node, other) : NO_PEER;
 
-        if (strcmp(other, code) > 0 && strcmp(other, node->self->code) != 0 &&
-            feeds_find(node, other) != NO_PEER)
-            return feeds_find(node, other);
+        if (feed != NO_PEER && feed != node->feeds->own && involvement_in(node, feed))
+            return feed;
     }
     return node->feeds->own;
 }
 
 struct transfer_walk transfer_walk_begin(struct node *node)
 {
-    return (
-        struct transfer_walk){ typed_records_of(node, next_feed(node, ""), RECORD_TRANSFER) };
+    return (struct transfer_walk){ .records = typed_records_of(node, next_feed(node, ""),
+                                                               RECORD_TRANSFER) };
 }
 
 bool transfer_walk_next(struct transfer_walk *walk, struct transfer_view *out_view)
@@ -219,10 +220,11 @@ bool transfer_walk_next(struct transfer_walk *walk, struct transfer_view *out_vi
         struct transfer transfer;
         struct change record;
 
+        if (walk->only_incoming && feed == node->feeds->own)
+            break;
         while (typed_records_next(&walk->records, &record))
-            if (transfer_read(&record, origin, &transfer) &&
-                strcmp(transfer.from, origin) == 0 &&
-                (feed == node->feeds->own || strcmp(transfer.to, node->self->code) == 0)) {
+            if (involvement_read(node, feed, &record, &transfer) &&
+                strcmp(transfer.from, origin) == 0) {
                 transfer_view_take(node, &transfer, out_view);
                 return true;
             }

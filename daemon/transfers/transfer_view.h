@@ -27,6 +27,7 @@ bool transfer_view_own(struct node *node, const uint8_t id[ID_SIZE],
  * ones, then the outgoing ones. */
 struct transfer_walk {
     struct typed_records records;
+    bool only_incoming;
 };
 struct transfer_walk transfer_walk_begin(struct node *node);
 bool transfer_walk_next(struct transfer_walk *walk, struct transfer_view *out_view);

@@ -18,6 +18,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/records/census.h"
 #include "daemon/records/restored.h"
+#include "daemon/transfers/involvement.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -274,6 +275,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     listing_init(&notices);
     about_silence(node, &notices);
     fetch_report_add_notices(node, &notices);
+    walk.only_incoming = !involvement_in(node, node->feeds->own);
     while (transfer_walk_next(&walk, &view))
         count_transfer(&counts, &view);
     about_transfers(ALARM("transfers-waiting", .count = counts.waiting),
@@ -344,6 +346,8 @@ void notices_add_alarms(struct node *node, struct listing *alarms)
     struct transfer_view view;
     struct change record;
 
+    if (!involvement_in(node, node->feeds->own))
+        return;
     while (typed_records_next(&records, &record)) {
         /* Thousands of offers may be waiting, and their members are counted once. */
         if (!transfer_read(&record, node->self->code, &transfer) ||

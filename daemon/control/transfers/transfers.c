@@ -4,6 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
 #include "daemon/control/members/consequences.h"
+#include "daemon/control/server.h"
 #include "daemon/control/transfers/known_person.h"
 #include "daemon/control/transfers/transfer_reply.h"
 #include "daemon/turn/feeds.h"
@@ -262,6 +263,7 @@ enum status control_transfers_answer_all(struct request *request, struct mp_writ
     enum status status;
 
     if ((status = read_answer(request, &answers.answer)) != OK ||
+        (status = server_pace(request, TRANSFERS_PER_REQUEST)) != OK ||
         (status = transfer_reply_walk(request, &walk)) != OK)
         return status;
     request->ops = TRANSFERS_PER_REQUEST;
