@@ -10,6 +10,7 @@
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/merges.h"
+#include "daemon/gate/trail.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/census.h"
@@ -30,6 +31,7 @@
 /* The spacing grows by 1 ms for this many members, so that the passes take about a tenth of the
  * time while members keep changing. */
 #define READS_PER_MS 4
+#define SETTLE_SPACINGS_MAX 8 /* how long a pass waits for a series of changes to end */
 #define DERIVED_IDS_MAX 16
 #define DAY_S (24 * 3600)
 
@@ -247,15 +249,28 @@ static enum status put_day(struct node *node, uint64_t since_s, uint64_t ended)
     return status == OK ? store_put_meta_uint(&node->turn->txn, META_ENDED, ended) : status;
 }
 
+static int64_t spacing_ms(const struct node *node)
+{
+    return PASS_SPACING_MS +
+           node->hq_links->feeds[node->feeds->own].people.count / READS_PER_MS;
+}
+
+static void pass_at_once(struct endings *endings)
+{
+    endings->due = true;
+    endings->passing = false;
+    endings->at_ms = 0;
+    endings->settling = (struct settling){ .begun = false };
+}
+
 static void allow(struct node *node)
 {
     struct endings *endings = node->endings;
 
     endings->allowed = endings->found.due;
     endings->found.due = 0;
-    endings->held = endings->passing = false;
-    endings->due = true;
-    endings->at_ms = 0;
+    endings->held = false;
+    pass_at_once(endings);
 }
 
 enum status endings_confirm(struct node *node)
@@ -263,10 +278,9 @@ enum status endings_confirm(struct node *node)
     struct endings *endings = node->endings;
 
     if (endings->found.changes != 0) {
-        endings->releases = endings->due = true;
-        endings->passing = false;
+        endings->releases = true;
         endings->found.changes = 0;
-        endings->at_ms = 0;
+        pass_at_once(endings);
     }
     if (!endings->held)
         return OK;
@@ -297,7 +311,7 @@ static enum status end_pass(struct node *node)
     endings->passing = endings->releases = false;
     node->linked->ask_again |= node->intake->asks_after_pass;
     endings->allowed = 0;
-    endings->at_ms = turn_now(node) + PASS_SPACING_MS + endings->next / READS_PER_MS;
+    endings->at_ms = turn_now(node) + spacing_ms(node);
     if ((status = store_get_meta_uint(&node->turn->txn, META_ENDED_SINCE, &since_s)) != OK ||
         (status = store_get_meta_uint(&node->turn->txn, META_ENDED, &ended)) != OK)
         return status;
@@ -329,12 +343,26 @@ static enum status end_pass(struct node *node)
 
 /* --- the pass ----------------------------------------------------------------------------- */
 
+/* Check whether the row is one of the thousands that HQ writes when members move to another
+ * chapter.  A departure within HQ is a merge, which the links must follow. */
+static bool is_about_a_move(const struct change *row)
+{
+    struct trail_stop later;
+    uint8_t member[ID_SIZE];
+
+    return row->type == RECORD_TRANSFER || row->type == RECORD_ARRIVAL ||
+           (row->type == RECORD_DEPARTURE && trail_read_departure(row, member, &later) &&
+            strcmp(later.chapter, "hq") != 0);
+}
+
 /* Check whether a new row of HQ's feed may change a member of this chapter. */
 static bool needs_pass(struct node *node, const struct change *row)
 {
     struct linked_member member;
 
-    return row->type != RECORD_MEMBER || value_is_removal(row->value[TIER_FEDERATION]) ||
+    if (row->type != RECORD_MEMBER)
+        return !is_about_a_move(row);
+    return value_is_removal(row->value[TIER_FEDERATION]) ||
            (hq_links_find(node, node->feeds->own, row->id, &member) &&
             !refresh_is_current(node, &member));
 }
@@ -348,6 +376,7 @@ static enum status read_hq_changes(struct node *node)
     const struct feed_basis basis = feed_basis_of(node, hq, TIER_FEDERATION);
     const struct feed_mark *mark = feeds_mark(node, hq, TIER_FEDERATION);
     struct endings *endings = node->endings;
+    const bool has_news = node->linked->changed || endings->hq_seq != mark->seq;
     struct change row;
 
     endings->due |= node->linked->changed || !feed_basis_equal(endings->hq_basis, basis) ||
@@ -364,6 +393,10 @@ static enum status read_hq_changes(struct node *node)
                 return AGAIN;
         endings->due = status != NOT_FOUND;
     }
+    if (endings->due && has_news)
+        settling_note(&endings->settling, turn_now(node),
+                      SETTLE_SPACINGS_MAX * spacing_ms(node));
+    node->linked->changed = false;
     endings->hq_basis = basis;
     endings->hq_horizon = mark->horizon;
     endings->hq_seq = mark->seq;
@@ -387,10 +420,11 @@ static enum status judge_slice(struct node *node)
 int64_t endings_next_ms(const struct node *node)
 {
     const struct endings *endings = node->endings;
+    const int64_t spaced_ms = MAX(endings->at_ms, endings->settling.until_ms);
 
     return endings->due || node->linked->changed ||
                    (endings->awaits_intake && intake_is_current(node))
-               ? MAX(endings->at_ms, node->intake->busy_until_ms)
+               ? MAX(spaced_ms, node->intake->busy_until_ms)
                : INT64_MAX;
 }
 
@@ -420,7 +454,8 @@ enum status endings_turn(struct node *node)
                                           &endings->void_above)) != OK)
             return status;
         endings->counting = (struct endings_found){ .due = 0 };
-        endings->due = endings->awaits_intake = node->linked->changed = false;
+        endings->settling = (struct settling){ .begun = false };
+        endings->due = endings->awaits_intake = false;
         endings->passing = true;
         endings->next = 0;
     }

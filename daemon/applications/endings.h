@@ -4,11 +4,13 @@
  *
  * A pass compares every linked member with this chapter's copy of HQ's feed, so it does not
  * matter when or how that copy changed.  It counts before it acts, and too many erasures wait
- * for the operator.  applications.c runs it in slices.  Most edits at HQ need no pass. */
+ * for the operator.  applications.c runs it in slices.  Most edits at HQ need no pass,
+ * and a long series of changes shares one. */
 #ifndef CHAPTERD_APPLICATIONS_ENDINGS_H
 #define CHAPTERD_APPLICATIONS_ENDINGS_H
 
 #include "daemon/turn/feed_basis.h"
+#include "daemon/turn/settling.h"
 #include "proto/members/link_rule.h"
 #include "proto/record.h"
 
@@ -35,6 +37,7 @@ struct endings {
     uint64_t void_above;         /* META_VOID_VERSIONS at that time, or 0 */
     bool releases;               /* the operator has confirmed `found.changes` */
     bool due;                    /* another pass must follow */
+    struct settling settling;    /* of the changes that call for it */
     bool passing;
     uint32_t next;           /* the next entry of the index */
     bool knows_gone;         /* the index has the links in the history and in review */

@@ -18,10 +18,12 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
-#define SLICE_WORK 1024  /* records read in one turn */
-#define SLICE_PAUSE_MS 4 /* unless a request is waiting */
-#define SETTLE_MS 1000   /* related changes of other feeds arrive meanwhile */
+#define SLICE_WORK 1024            /* records read in one turn */
+#define SLICE_PAUSE_MS 4           /* unless a request is waiting */
+#define SETTLE_MS 1000             /* related changes of other feeds arrive meanwhile */
+#define SETTLE_MAX_MS (10 * 60000) /* a scan waits no longer for the changes to end */
 #define WORK_PER_PAUSE_MS 20
 
 /* --- transferred members whom an import has added again ----------------------------------- */
@@ -228,6 +230,11 @@ static void pass_done(struct audit_pass *pass)
     memset(pass, 0, sizeof *pass);
 }
 
+static int64_t scan_due_ms(const struct audit *audit)
+{
+    return MAX(audit->scan_at_ms, audit->settling.until_ms);
+}
+
 static void begin_pass(struct node *node, struct audit *audit)
 {
     struct audit_pass *pass = &audit->pass;
@@ -236,9 +243,11 @@ static void begin_pass(struct node *node, struct audit *audit)
     pass->hurried = audit->asked;
     if (audit->asked)
         mark_all(node);
-    pass->scans = audit->asked || turn_now(node) >= audit->scan_at_ms;
-    node->pending_work->audit_due &= !pass->scans;
-    audit->scan_planned &= !pass->scans;
+    pass->scans = audit->asked || turn_now(node) >= scan_due_ms(audit);
+    if (pass->scans) {
+        node->pending_work->audit_due = false;
+        audit->settling = (struct settling){ .begun = false };
+    }
     audit->asked = false;
     audit->again_ms = 0;
     audit->commits = node->turn->counters.turns;
@@ -300,7 +309,8 @@ static void end_pass(struct node *node, struct audit *audit)
 int64_t audit_next_ms(const struct node *node)
 {
     const struct audit *audit = node->audit;
-    int64_t due_ms = node->pending_work->audit_due ? audit->scan_at_ms : INT64_MAX;
+    int64_t due_ms =
+        node->pending_work->audit_due || audit->settling.begun ? scan_due_ms(audit) : INT64_MAX;
 
     if (audit->asked || audit->pass.hurried)
         return 0;
@@ -310,6 +320,16 @@ int64_t audit_next_ms(const struct node *node)
     if (audit->again_ms != 0 && audit->again_ms < due_ms)
         due_ms = audit->again_ms;
     return due_ms > audit->at_ms ? due_ms : audit->at_ms;
+}
+
+static void plan_scan(struct node *node, struct audit *audit)
+{
+    const int64_t now = turn_now(node);
+
+    node->pending_work->audit_due = false;
+    if (!audit->settling.begun)
+        audit->scan_at_ms = MAX(audit->scan_at_ms, now + SETTLE_MS);
+    settling_note(&audit->settling, now, SETTLE_MAX_MS);
 }
 
 bool audit_turn(struct node *node)
@@ -324,11 +344,8 @@ bool audit_turn(struct node *node)
         audit->recovering = node->signing->recovering;
         mark_all(node);
     }
-    if (node->pending_work->audit_due && !audit->scan_planned) {
-        audit->scan_planned = true;
-        if (audit->scan_at_ms < now + SETTLE_MS)
-            audit->scan_at_ms = now + SETTLE_MS;
-    }
+    if (node->pending_work->audit_due)
+        plan_scan(node, audit);
     if (node->turn->failed || now < audit_next_ms(node) || turn_read(node) == NULL)
         return false;
     if (pass->stage == 0)
@@ -348,6 +365,8 @@ uint64_t audit_ask(struct node *node)
 {
     struct audit *audit = node->audit;
 
+    if (!audit->pass.hurried) /* nobody waits for that pass, and the new one repeats it */
+        pass_done(&audit->pass);
     audit->asked = true;
     return audit->passes + (audit->pass.stage != 0 ? 2 : 1);
 }

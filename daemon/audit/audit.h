@@ -6,9 +6,10 @@
  * by the current records.  control/diagnosis/audit_report.h turns the findings into alarms.
  *
  * All feeds are scanned after the start, once a day and on request.  A feed is also scanned
- * after a change that is more than an edit of members, such as an arrival or a recovery.  While
- * there are findings, every commit has the suspects judged again, so that a remedy takes effect
- * without a scan.  The audit never writes, and skips damaged rows. */
+ * after a change that is more than an edit of members, such as an arrival or a recovery.  A
+ * series of such changes puts the scan off by up to ten minutes.  While there are findings,
+ * every commit has the suspects judged again, so that a remedy takes effect without a scan.
+ * The audit never writes, and skips damaged rows. */
 #ifndef CHAPTERD_AUDIT_AUDIT_H
 #define CHAPTERD_AUDIT_AUDIT_H
 

@@ -5,6 +5,7 @@
 
 #include "daemon/own/id_table.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/turn/settling.h"
 
 enum audit_rule {
     AUDIT_NUMBER_TWICE,
@@ -65,13 +66,13 @@ struct audit {
     uint64_t passes; /* how many have ended */
     bool failed;     /* the last one ran out of memory, so `findings` is older */
     bool asked;
-    bool scan_planned;  /* `scan_at_ms` lets the changes that call for a scan settle */
-    bool recovering;    /* this node was recovering in the last turn */
-    int32_t date;       /* on which all feeds were last marked for a scan */
-    uint64_t commits;   /* the count of commits when the last pass began */
-    int64_t at_ms;      /* the earliest time for the next slice */
-    int64_t scan_at_ms; /* the earliest time for the next scan */
-    int64_t again_ms;   /* when time alone may change the findings; 0: never */
+    struct settling settling; /* of the changes that call for the next scan */
+    bool recovering;          /* this node was recovering in the last turn */
+    int32_t date;             /* on which all feeds were last marked for a scan */
+    uint64_t commits;         /* the count of commits when the last pass began */
+    int64_t at_ms;            /* the earliest time for the next slice */
+    int64_t scan_at_ms;       /* the earliest time for the next scan */
+    int64_t again_ms;         /* when time alone may change the findings; 0: never */
 };
 
 #endif

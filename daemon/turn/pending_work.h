@@ -45,7 +45,7 @@ struct pending_work {
     unsigned recount[ORIGINS_MAX]; /* by feed: the tiers whose local rows may be damaged */
     bool recount_due;              /* some entry of `recount` is set */
     bool audit[ORIGINS_MAX];       /* by feed: the audit must scan it */
-    bool audit_due;                /* some entry of `audit` is set */
+    bool audit_due;                /* an entry has been set since the audit last looked */
     bool dial_due;     /* a dialled link came up or went down, so review the peers */
     int64_t cut_at_ms; /* when to disconnect peers that left the roster; 0: none did */
 };
