@@ -95,6 +95,19 @@ static enum status follow_hq(struct node *node)
     return OK;
 }
 
+static enum status run_at_chapter(struct node *node)
+{
+    enum status status = intake_turn(node);
+
+    if (status == OK)
+        status = endings_turn(node);
+    /* A list or a pass may bring back thousands of links.  Asking again before it ends would
+     * have HQ read its whole feed for each part of it. */
+    if (!node->endings->passing && !intake_is_in_list(node))
+        node->linked->ask_again |= node->linked->may_be_home;
+    return status;
+}
+
 static enum status run(struct node *node)
 {
     const bool is_hq = node->self->is_hq;
@@ -117,7 +130,7 @@ static enum status run(struct node *node)
         (status = hq_links_update(node, answers_queue)) != OK)
         return status;
     if (!is_hq)
-        return (status = intake_turn(node)) == OK ? endings_turn(node) : status;
+        return run_at_chapter(node);
     if ((status = answers_slice(node)) != OK)
         return status;
     return routing_serve(node);

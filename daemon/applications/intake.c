@@ -57,6 +57,12 @@ bool intake_is_current(const struct node *node)
            node->intake->since >= hq_mark(node)->seq;
 }
 
+bool intake_is_in_list(const struct node *node)
+{
+    return node->intake->asked.request != 0 ||
+           node->intake->since + 1 < node->intake->asked.until;
+}
+
 /* --- one entry ---------------------------------------------------------------------------- */
 
 static struct arrival arrival_of(struct applicant entry)
@@ -363,7 +369,7 @@ enum status intake_turn(struct node *node)
         intake_done(intake);
         intake->epoch = hq_mark(node)->epoch;
         intake->hq_layers = link != NULL && link->layers;
-        node->linked->ask_again = node->linked->lacks_room = false;
+        node->linked->ask_again = node->linked->may_be_home = node->linked->lacks_room = false;
     }
     if (intake->answer.size != 0)
         status = write_answer(node);

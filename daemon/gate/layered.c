@@ -309,8 +309,7 @@ static bool derive(struct row *row)
     if (!outcome.stands_alone && !hq_link_is_linked(row->was.hq_link) &&
         row->was.status == MEMBER_ACTIVE)
         row->state.since_s = today_stamp_s(node);
-    /* This chapter may be the home again. */
-    node->linked->ask_again |=
+    node->linked->may_be_home |=
         outcome.is_linked && row->was.hq_link == HQ_LINK_ENDED && !row->op->trial;
     state->shown = slice_of_text(link_state_format(row->state, row->state_text));
     warn_of_covered(row, outcome);

@@ -13,9 +13,10 @@
 
 /* What the gate shares with daemon/applications/. */
 struct linked {
-    bool changed;    /* a member has changed or, at HQ, a record has named chapters */
-    bool ask_again;  /* a link has changed without HQ's word */
-    bool lacks_room; /* the size limit has refused a change since the last `ask_again` */
+    bool changed;     /* a member has changed or, at HQ, a record has named chapters */
+    bool ask_again;   /* a link has changed without HQ's word */
+    bool may_be_home; /* an ended link has come back since the last `ask_again` */
+    bool lacks_room;  /* the size limit has refused a change since the last `ask_again` */
     int64_t paused_until_ms; /* until then, the copy of HQ's records is outdated (R29.15) */
 };
 
