@@ -1,77 +1,22 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* work_test.c - Test that an edit's work does not grow with the members, and that the figures
- * which follow the edits equal a recount.  Work is counted in calls of LMDB. */
-#include "tests/store/node_fixture.h"
+ * which follow the edits equal a recount. */
+#include "tests/store/work_fixture.h"
 
 #include "daemon/control/history/history_index.h"
 #include "daemon/control/search/search_index.h"
-#include "daemon/erasure/erase.h"
-#include "daemon/gate/gate.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/trail.h"
-#include "daemon/io/store/state.h"
 #include "daemon/members/imports.h"
 #include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
-#include "daemon/own/lapse_survey.h"
 #include "daemon/own/typed_records.h"
-#include "daemon/records/erased.h"
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/pending_work.h"
-#include "proto/base/date.h"
-#include "proto/members/transfer.h"
-
-#include <dlfcn.h>
-#include <sodium.h>
-
-enum { MEMBERS = 3000, READS_MAX = MEMBERS / 5, SMALL_SLICE = 32, FIELDS_SIZE = 256 };
-
-/* --- counting the work -------------------------------------------------------------------- */
-
-static struct {
-    size_t reads;
-    size_t of_persons; /* reads and writes */
-    size_t jumps;      /* writes of persons whose key is below the table's previous one */
-} work;
-
-static bool is_table(MDB_cursor *cursor, enum table table)
-{
-    return fake_node != NULL && fake_node->turn->store != NULL &&
-           mdb_cursor_dbi(cursor) == fake_node->turn->store->tables[table];
-}
-
-int mdb_cursor_get(MDB_cursor *cursor, MDB_val *key, MDB_val *data, MDB_cursor_op op)
-{
-    static __typeof__(mdb_cursor_get) *real;
-
-    if (real == NULL)
-        *(void **)&real = dlsym(RTLD_NEXT, "mdb_cursor_get");
-    work.reads++;
-    work.of_persons += is_table(cursor, TABLE_PERSONS) || is_table(cursor, TABLE_PERSON_OF);
-    return real(cursor, key, data, op);
-}
-
-int mdb_cursor_put(MDB_cursor *cursor, MDB_val *key, MDB_val *data, unsigned flags)
-{
-    static __typeof__(mdb_cursor_put) *real;
-    static uint8_t previous[2][64];
-    const bool by_hash = is_table(cursor, TABLE_PERSONS);
-
-    if (real == NULL)
-        *(void **)&real = dlsym(RTLD_NEXT, "mdb_cursor_put");
-    if (by_hash || is_table(cursor, TABLE_PERSON_OF)) {
-        work.of_persons++;
-        work.jumps += memcmp(key->mv_data, previous[by_hash], key->mv_size) < 0;
-        memcpy(previous[by_hash], key->mv_data, key->mv_size);
-    }
-    return real(cursor, key, data, flags);
-}
-
-/* --- members ------------------------------------------------------------------------------ */
 
 static unsigned draw(unsigned limit)
 {
@@ -79,117 +24,6 @@ static unsigned draw(unsigned limit)
 
     state = state * 6364136223846793005u + 1442695040888963407u;
     return (unsigned)(state >> 33) % limit;
-}
-
-/* The ids are in no order. */
-static struct write_op op_on(unsigned member)
-{
-    struct write_op op = { .has_id = true, .source = FROM_UNDO };
-
-    crypto_generichash(op.id, ID_SIZE, (const uint8_t *)&member, sizeof member, NULL, 0);
-    op.id[6] = 0x40;
-    op.id[8] = 0x80;
-    return op;
-}
-
-static void write_numbered(struct mp_writer *writer, const char *key, unsigned number)
-{
-    char text[32];
-
-    (void)snprintf(text, sizeof text, "m%u@x.org", number);
-    mp_write_key_text(writer, key, text);
-}
-
-/* Write a member into the next turn.  Address 0 means none. */
-static void put_member(struct hq *hq, unsigned member, unsigned address, int days_left,
-                       bool active)
-{
-    struct write_op op = op_on(member);
-    struct write_result result;
-    struct mp_writer writer;
-    uint8_t bytes[FIELDS_SIZE];
-    char date[DATE_TEXT_SIZE];
-
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, 5);
-    if (address != 0) {
-        write_numbered(&writer, "email", address);
-    } else {
-        mp_write_text(&writer, "email");
-        mp_write_nil(&writer);
-    }
-    mp_write_key_text(&writer, "expires", date_format(clock_wall_day() + days_left, date));
-    write_numbered(&writer, "external_id", member);
-    mp_write_key_text(&writer, "name", "Somebody");
-    mp_write_key_text(&writer, "status", active ? "active" : "lapsed");
-    op.fields = mp_writer_bytes(&writer);
-    assert_ok(gate_apply(hq->node, &op, "test", &result));
-    /* A random import may have given this number or address to a member who was then erased. */
-    if (result.status != OK &&
-        (result.refusal.cause == NULL || strcmp(result.refusal.cause, "matches-erased") != 0))
-        fail_msg("member %u is refused: %s", member, result.error);
-}
-
-static void remove_member(struct hq *hq, unsigned member, const char *who)
-{
-    struct write_op op = op_on(member);
-    struct write_result result;
-
-    op.remove = true;
-    assert_ok(gate_apply(hq->node, &op, who, &result));
-}
-
-/* Let time pass, and finish the background work. */
-static void settle(struct hq *hq)
-{
-    for (int round = 0; round < 3; round++) {
-        monotonic_ms += JOB_PAUSE_MS;
-        wall_ms += JOB_PAUSE_MS;
-        do
-            turns(hq, 1);
-        while (hq->node->turn->more || hq->node->lapse_survey->phase == SURVEY_READING);
-    }
-    fake_clear();
-}
-
-static void put_all(struct hq *hq)
-{
-    for (unsigned i = 0; i < MEMBERS; i++)
-        put_member(hq, i, 1 + i, 2, true);
-    settle(hq);
-}
-
-static void restart(struct hq *hq)
-{
-    fake_node = NULL;
-    node_close(&hq->node);
-    hq_start(hq);
-    hq->node->self->config.rows_per_slice = SMALL_SLICE;
-    monotonic_ms += SIGN_WAIT_MS;
-}
-
-static void drop_next_turn(struct hq *hq)
-{
-    drop_turn = true;
-    turns(hq, 1);
-    monotonic_ms += JOB_PAUSE_MS;
-}
-
-/* Begin on the 27th, so that a count date is near. */
-static int set_up(void **state)
-{
-    (void)hq_new(state);
-    settle(*state);
-    monotonic_ms += INT64_C(26000) * DATE_SECONDS;
-    wall_ms += INT64_C(26000) * DATE_SECONDS;
-    settle(*state);
-    return 0;
-}
-
-static int tear_down(void **state)
-{
-    fake_node = NULL;
-    return hq_free(state);
 }
 
 /* --- work per edit ------------------------------------------------------------------------ */
@@ -298,117 +132,6 @@ static void test_edits_read_little(void **state)
         check_reads(hq, round, "an idle hour");
     }
     assert_int_equal(hq->node->lapse->foreseen, MEMBERS - 10);
-}
-
-static void erase(struct hq *hq, unsigned member)
-{
-    struct write_result result;
-
-    assert_ok(erase_member(hq->node, op_on(member).id, "test", &result));
-    assert_ok(result.status);
-}
-
-/* A chapter looks for a linked member's second row between the erasures that it follows. */
-static void test_searches_between_erasures_read_little(void **state)
-{
-    static const char address[] = "\x81\xa5"
-                                  "email\xa9m99@x.org";
-    struct hq *hq = *state;
-    struct member_search search;
-
-    put_all(hq);
-    for (unsigned member = 0; member < 3; member++) {
-        erase(hq, member);
-        work.reads = 0;
-        member_index_search(hq->node, BY_ADDRESS, slice_of_text(address), &search);
-        assert_true(member_index_next(&search));
-        assert_true(member == 0 || work.reads <= READS_MAX);
-    }
-}
-
-static void release(struct hq *hq, unsigned member)
-{
-    static const uint8_t box[64];
-    struct transfer offer = {
-        .from = "hq", .to = "fr", .state = TRANSFER_RELEASED, .sealed = { box, sizeof box }
-    };
-    struct mp_writer writer;
-    uint8_t bytes[2 * FIELDS_SIZE];
-
-    memcpy(offer.member, op_on(member).id, ID_SIZE);
-    transfer_derive_id(&offer, 0);
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    transfer_write(&writer, &offer, "hq");
-    assert_ok(typed_records_put(hq->node, RECORD_TRANSFER, offer.id, mp_writer_bytes(&writer),
-                                SLICE_NONE));
-}
-
-static struct write_result put_back(struct hq *hq, unsigned member, uint64_t removed_seq)
-{
-    struct write_op op = op_on(member);
-    struct write_result result;
-    struct mp_writer writer;
-    uint8_t bytes[FIELDS_SIZE];
-
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, 2);
-    write_numbered(&writer, "email", 1 + member);
-    mp_write_key_text(&writer, "name", "Somebody");
-    op.fields = mp_writer_bytes(&writer);
-    op.removed_seq = removed_seq;
-    assert_ok(gate_apply(hq->node, &op, "test", &result));
-    return result;
-}
-
-/* During a merger, the gate checks each newcomer against the offers. */
-static void test_newcomers_among_many_offers_read_little(void **state)
-{
-    struct hq *hq = *state;
-    struct roster_entry revoked = {
-        .code = "lu", .name = "lu", .epoch = 1, .instance = 1, .state = CHAPTER_REVOKED
-    };
-
-    randombytes_buf(revoked.sign_key, KEY_SIZE);
-    randombytes_buf(revoked.curve_key, KEY_SIZE);
-    assert_ok(write_roster(hq->node, &revoked));
-    settle(hq);
-    for (unsigned member = 0; member < MEMBERS; member++)
-        release(hq, member);
-    for (unsigned round = 0; round < 3; round++) {
-        work.reads = 0;
-        assert_ok(put_back(hq, MEMBERS + round, 0).status);
-        assert_true(round == 0 || work.reads <= READS_MAX);
-        release(hq, 2 * MEMBERS + round);
-        assert_int_equal(put_back(hq, 2 * MEMBERS + round, 0).status, REFUSED);
-    }
-}
-
-/* Of two records with one address, one is removed and the other is erased later.  The removed
- * one must stay out, however many people were erased before. */
-static void test_the_last_of_many_erasures_counts(void **state)
-{
-    struct hq *hq = *state;
-    uint8_t record[ID_SIZE];
-    unsigned last = MEMBERS - 1;
-    const unsigned twin = MEMBERS;
-
-    put_all(hq);
-    do /* choose an erasure whose record is near the end of the list */
-        erased_record_id(RECORD_ERASURE, op_on(--last).id, record);
-    while (record[TYPED_RECORDS_PREFIX_SIZE] < 0xf0);
-    for (unsigned member = 0; member < last; member++) {
-        erase(hq, member);
-        if (member % 500 == 0)
-            turns(hq, 1);
-    }
-    put_member(hq, twin, 1 + twin, 2, true);
-    remove_member(hq, twin, "test");
-    const uint64_t removed_seq = hq->node->batch->seq;
-
-    put_member(hq, last, 1 + twin, 2, true);
-    erase(hq, last);
-    assert_int_equal(put_back(hq, twin, removed_seq).status, REFUSED);
-    assert_ok(put_back(hq, twin, hq->node->batch->seq + 1).status);
 }
 
 static void test_the_history_index_follows(void **state)
@@ -853,15 +576,10 @@ static void test_questions_equal_a_scan(void **state)
     }
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_edits_read_little),
-        TEST(test_searches_between_erasures_read_little),
-        TEST(test_newcomers_among_many_offers_read_little),
-        TEST(test_the_last_of_many_erasures_counts),
         TEST(test_the_history_index_follows),
         cmocka_unit_test(test_lookups_equal_a_scan),
         TEST(test_lapse_figures_equal_a_recount),
