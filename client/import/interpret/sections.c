@@ -16,7 +16,14 @@
 #define PLAIN_NOTICED 64   /* after so many sections, a plain row is overlooked */
 #define SINGLES_SPARE 64   /* rows with one cell may outnumber the others by about so many */
 #define TOTAL_NOTICED 2000 /* a total below so many rows is overlooked */
-#define AMOUNT_MAX UINT64_C(99999999900) /* that amount_of() returns */
+/* A longer number is more often a phone or account number.  It counts only toward an exact sum,
+ * which is overlooked. */
+#define USUAL_DIGITS 9
+#define USUAL_SIZE 16
+#define USUAL_MAX UINT64_C(99999999900)
+#define AMOUNT_DIGITS_MAX 16
+#define AMOUNT_SIZE_MAX 32
+#define AMOUNT_MAX UINT64_C(999999999999999900)
 #define NO_SUM UINT64_MAX
 
 static bool copy_line(struct slice text, char out[SECTION_TEXT_SIZE])
@@ -97,14 +104,15 @@ static enum stray as_header(const struct survey *survey, const struct csv_row *r
 
 /* --- totals in any language --------------------------------------------------------------- */
 
-/* Read "40", "40,5" or "EUR 1.040,00" in hundredths.  Return NO_SUM for any other text. */
-static uint64_t amount_of(struct slice text)
+/* Read "40", "40,5" or "EUR 1.040,00" in hundredths.  Return NO_SUM for any other text.  Set
+ * `*is_long` if the number is unusually long. */
+static uint64_t amount_of(struct slice text, bool *is_long)
 {
     uint64_t amount = 0;
     size_t decimals = 3;
     size_t digits = 0;
 
-    if (text.size > 16)
+    if (text.size > AMOUNT_SIZE_MAX)
         return NO_SUM;
     for (size_t i = 0; i < text.size; i++) {
         if (text.data[i] >= '0' && text.data[i] <= '9') {
@@ -114,8 +122,9 @@ static uint64_t amount_of(struct slice text)
         } else if (digits > 0 && (text.data[i] == '.' || text.data[i] == ','))
             decimals = 0;
     }
-    if (digits == 0 || digits > 9)
+    if (digits == 0 || digits > AMOUNT_DIGITS_MAX)
         return NO_SUM;
+    *is_long |= digits > USUAL_DIGITS || text.size > USUAL_SIZE;
     return amount * (decimals == 2 ? 1 : decimals == 1 ? 10 : 100);
 }
 
@@ -130,6 +139,16 @@ static bool is_label(const struct survey *survey, const struct csv_row *row)
            profile_only(&survey->column[at].profile, SHAPE_FULL_NAME);
 }
 
+/* Return the largest sum that is worth keeping.  A column of dates soon passes it. */
+static uint64_t sum_max(const struct survey *survey, size_t at)
+{
+    const enum column_holds holds = survey->column[at].holds;
+
+    if (holds == HOLDS_OWN || holds == HOLDS_PAID)
+        return AMOUNT_MAX;
+    return survey->sections.has_long[at] ? 0 : USUAL_MAX;
+}
+
 /* Keep the row if it is emptier than all above it, and has the sum of one of their columns or
  * nothing but a label and amounts. */
 static void look_for_sum(struct survey *survey, const struct csv_row *row, struct slice first)
@@ -138,6 +157,7 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
     size_t filled = 0;
     size_t amounts = 0;
     bool sum = false;
+    bool usual_sum = false;
 
     for (size_t i = 0; i < survey->count; i++) {
         const struct slice cell = columns_cell(row, i);
@@ -146,24 +166,30 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
         filled += cell.size > 0;
         if (cell.size == 0 || sections->sums[i] == NO_SUM)
             continue;
-        amount = amount_of(cell);
-        amounts += amount != NO_SUM && survey->column[i].holds == HOLDS_OWN;
-        sum |= survey->column[i].filled > 1 && amount > 0 && amount == sections->sums[i] &&
-               !survey_counts_rows(&survey->column[i]);
+        amount = amount_of(cell, &sections->has_long[i]);
+        const bool is_usual = !sections->has_long[i];
+        const bool adds_up = survey->column[i].filled > 1 && amount > 0 &&
+                             amount == sections->sums[i] &&
+                             !survey_counts_rows(&survey->column[i]);
+
+        amounts += amount != NO_SUM && is_usual && survey->column[i].holds == HOLDS_OWN;
+        sum |= adds_up;
+        usual_sum |= adds_up && is_usual;
         sections->sums[i] = amount == NO_SUM ? NO_SUM : sections->sums[i] + amount;
-        /* No cell can have such a sum, which a column of dates soon reaches. */
-        if (sections->sums[i] > AMOUNT_MAX && survey->column[i].holds != HOLDS_OWN)
+        if (sections->sums[i] > sum_max(survey, i))
             sections->sums[i] = NO_SUM;
     }
-    if ((sum ||
-         (filled < sections->fewest && amounts + 1 == filled && is_label(survey, row))) &&
+    const bool has_label =
+        filled < sections->fewest && amounts + 1 == filled && is_label(survey, row);
+
+    if ((sum || has_label) &&
         (filled < sections->fewest ||
          (filled == 2 && memchr(first.data, ' ', first.size) == NULL)) &&
         copy_line(first, sections->total.text)) {
         sections->total.line = row->line;
         sections->total.sum = true;
         sections->total.adds_up = sum;
-        sections->total.overlooked = survey->rows >= TOTAL_NOTICED;
+        sections->total.overlooked = survey->rows >= TOTAL_NOTICED || !(usual_sum || has_label);
     }
     if (sections->fewest == 0 || filled < sections->fewest)
         sections->fewest = filled;
@@ -171,25 +197,28 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
 
 /* --- headings ----------------------------------------------------------------------------- */
 
-/* Return false if the section is not kept because there are too many. */
-static bool add_section(struct sections *sections, const struct section *section)
+/* Beyond SECTIONS_MAX, a section is overlooked.  If the list also has former members, the
+ * question "many-headings" replaces those about the later headings. */
+static void add_section(struct sections *sections, struct section section)
 {
+    const bool is_beyond = !section.overlooked && sections->noticed == SECTIONS_MAX;
     struct section *list;
 
-    if (section->overlooked ? sections->overflowed : sections->noticed == SECTIONS_MAX)
-        return false;
+    sections->overflowed |= is_beyond && sections->any_former && section.stray != STRAY_HEADER;
+    section.overlooked |= is_beyond;
+    if (section.overlooked && sections->overflowed)
+        return;
     list = array_grow(sections->list, sizeof *list, sections->count, &sections->capacity, 16);
     if (list == NULL) {
         sections->failed = true;
-        return true;
+        return;
     }
     sections->list = list;
-    list[sections->count++] = *section;
-    if (!section->overlooked) {
+    list[sections->count++] = section;
+    if (!section.overlooked) {
         sections->noticed++;
-        sections->last_noticed = section->line;
+        sections->last_noticed = section.line;
     }
-    return true;
 }
 
 bool sections_is_about_former(const struct csv_row *row)
@@ -268,8 +297,7 @@ static bool look_at_single(struct survey *survey, const struct csv_row *row, siz
     found.overlooked =
         !found.former && !found.heading && !apart && sections->count >= PLAIN_NOTICED;
     sections->any_former |= found.former;
-    if (!add_section(sections, &found))
-        sections->overflowed |= sections->any_former;
+    add_section(sections, found);
     return found.heading;
 }
 
@@ -331,8 +359,8 @@ bool sections_look(struct survey *survey, const struct csv_row *row)
         sections->end_line = row->line;
         (void)copy_line(text, sections->end_text);
     } else if (stray == STRAY_HEADER) {
-        (void)add_section(
-            sections, &(struct section){ .line = row->line, .decided = true, .stray = stray });
+        add_section(sections,
+                    (struct section){ .line = row->line, .decided = true, .stray = stray });
     }
     if (stray != STRAY_NONE)
         return false;

@@ -203,6 +203,51 @@ static void test_heading_after_bare_names(void **state)
     assert_string_equal(asked, "~section-heading");
 }
 
+static void test_more_headings_than_the_limit(void **state)
+{
+    (void)state;
+    begin("name|email|country");
+    for (int i = 0; i < 300; i++) {
+        add("Active members||");
+        for (int member = 0; member < 3; member++)
+            add_member("FR");
+    }
+    read_list(UNATTENDED, "", "name");
+    assert_string_equal(asked, "");
+    assert_string_equal(from_end(3), "skipped");
+    add("Zorkit members||");
+    add_member("FR");
+    read_list(BY_PERSON, "", "status");
+    assert_string_equal(asked, "?section-heading");
+    read_list(UNATTENDED, "", "status");
+    assert_string_equal(asked, "~section-heading");
+    read_list(UNATTENDED, "left = Zorkit members", "status");
+    assert_string_equal(from_end(0), "left");
+}
+
+static void test_total_of_billions(void **state)
+{
+    (void)state;
+    begin("name|email|Fee");
+    for (int i = 0; i < 1200; i++)
+        add_member("Rp 2.500.000,00");
+    add("Sakabehe||Rp 3.000.000.000,00");
+    read_list(BY_PERSON, "no_payments = Fee", "name");
+    assert_string_equal(asked, "?total-row");
+    read_list(UNATTENDED, "no_payments = Fee", "name");
+    assert_string_equal(asked, "~total-row");
+    assert_string_equal(from_end(0), "skipped");
+
+    /* A long number that is no sum does not make a total of someone with a single name. */
+    begin("name|email|Account");
+    for (int i = 0; i < 20; i++)
+        add_member("4400123456");
+    add("Sukarno||4400123457");
+    read_list(BY_PERSON, "", "name");
+    assert_string_equal(asked, "");
+    assert_string_equal(from_end(0), "Sukarno");
+}
+
 static void make_total(int members)
 {
     begin("name|email|Fee");
@@ -331,6 +376,8 @@ int main(void)
         cmocka_unit_test(test_headings),
         cmocka_unit_test(test_towns_below_former_members),
         cmocka_unit_test(test_heading_after_bare_names),
+        cmocka_unit_test(test_more_headings_than_the_limit),
+        cmocka_unit_test(test_total_of_billions),
         cmocka_unit_test(test_total),
         cmocka_unit_test(test_unpaid_after_many_amounts),
         cmocka_unit_test(test_kind_after_many_categories),
