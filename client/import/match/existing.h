@@ -14,6 +14,9 @@
 #include "proto/members/outcome.h"
 #include "proto/members/paid_time.h"
 
+/* Replaces a member's number if two members have the same key. */
+#define MEMBER_AMBIGUOUS UINT64_MAX
+
 struct import_members {
     struct spool spool;
     uint64_t count; /* including the outdated copies */

@@ -6,10 +6,10 @@
  * address. */
 #include "client/import/match/join.h"
 
-#include <jansson.h>
 #include <string.h>
 
 #include "client/base/interrupt.h"
+#include "client/import/match/namesakes.h"
 #include "client/import/text.h"
 #include "proto/base/spelling.h"
 #include "proto/members/person.h"
@@ -19,8 +19,6 @@
     (1ull << 62)         /* HQ has given the name or the address, so other members go first */
 #define FINDING_SHIFT 60 /* a finding's value has its type above the first row's line */
 #define NAMELESS 1       /* replaces the name's key for a row that has only an address */
-#define NAME_BITS 16
-#define NAME_MASK ((1u << NAME_BITS) - 1)
 
 /* --- keys --------------------------------------------------------------------------------- */
 
@@ -71,39 +69,10 @@ bool keys_are_bare(const struct row_keys *keys)
     return !keys->has_id && !keys->has_external_id && !keys->has_email;
 }
 
-/* A row that is compared with other rows by name carries its traits in the key's value, 20 bits
- * for each trait. */
-#define TRAITS_BIT (1ull << 63)
-#define BARE_BIT (1ull << 62)
-#define NUMBERED_BIT (1ull << 61)
-#define TERM_START_BIT (1ull << 60)
-#define HINT_BIT 1 /* without TRAITS_BIT: the key is a phone number or an unspaced name */
-#define CONTESTED_BIT BARE_BIT /* its meaning for a member */
-#define TRAIT_BITS 20
-
-static uint64_t pack_traits(const struct traits *traits)
-{
-    uint64_t packed = TRAITS_BIT | (traits->term_start ? TERM_START_BIT : 0);
-
-    for (int trait = 0; trait < TRAIT_COUNT; trait++)
-        packed |= (traits->key[trait] % ((1u << TRAIT_BITS) - 1) + (traits->key[trait] != 0))
-                  << (trait * TRAIT_BITS);
-    return packed;
-}
-
 static uint64_t pack_row(const struct row_keys *keys)
 {
-    return pack_traits(&keys->traits) | (keys_are_bare(keys) ? BARE_BIT : 0) |
+    return namesakes_pack(&keys->traits) | (keys_are_bare(keys) ? BARE_BIT : 0) |
            (keys->has_external_id ? NUMBERED_BIT : 0);
-}
-
-static struct traits unpack_traits(uint64_t packed)
-{
-    struct traits traits = { .term_start = (packed & TERM_START_BIT) != 0 };
-
-    for (int trait = 0; trait < TRAIT_COUNT; trait++)
-        traits.key[trait] = packed >> (trait * TRAIT_BITS) & ((1u << TRAIT_BITS) - 1);
-    return traits;
 }
 
 enum status join_init(struct import_join *join, size_t sort_memory)
@@ -476,7 +445,7 @@ static enum status add_names_of_member(struct import_join *join,
         (join->compares_cities &&
          !traits_set(&traits, TRAIT_CITY, existing_text(member, "city"))))
         return NO_MEMORY;
-    key.value = pack_traits(&traits) | (member->contested ? CONTESTED_BIT : 0);
+    key.value = namesakes_pack(&traits) | (member->contested ? CONTESTED_BIT : 0);
     if ((status = sorter_add(join->names, key)) != OK ||
         (status = add_hint(join, person_phone_key(phone), number)) != OK)
         return status;
@@ -514,223 +483,24 @@ static enum status set_claims(struct pass *pass)
     return status;
 }
 
-struct named_row {
-    uint64_t place; /* the line, with bits of the exact name */
-    uint64_t packed;
-};
-
-#define TRAIT_SETS (1u << TRAIT_COUNT) /* a set has one bit for each trait */
-#define SHAPES (2 * TRAIT_SETS)        /* a row's set of traits, and whether it is bare */
-
-/* All members and rows with the same key of a name or a phone number.  The first ones are
- * compared one by one.  If there are more, they are looked up by their traits, so that a file
- * full of one name takes linear time. */
-struct namesakes {
-    uint64_t name;
-    size_t members;
-    uint64_t numbers[NAMESAKES_MAX + 1];
-    uint64_t packed[NAMESAKES_MAX + 1];
-    size_t seen; /* all rows */
-    size_t rows; /* rows with traits that are distinct people */
-    /* The first rows, and the first of each shape, since a lack of traits makes rows alike. */
-    struct named_row row[NAMESAKES_MAX + SHAPES];
-    unsigned shapes;
-    json_t *members_by_traits; /* some packed traits -> a number or MEMBER_AMBIGUOUS */
-    json_t *rows_by_trait;     /* row_key() -> struct named_row */
-};
-
-static void namesakes_done(struct namesakes *namesakes)
-{
-    json_decref(namesakes->members_by_traits);
-    json_decref(namesakes->rows_by_trait);
-    namesakes->members_by_traits = namesakes->rows_by_trait = NULL;
-}
-
-/* Return the packed traits of a set, or 0 if one of them is unknown. */
-static uint64_t select_traits(uint64_t packed, unsigned set)
-{
-    uint64_t selected = 0;
-
-    for (int trait = 0; trait < TRAIT_COUNT; trait++) {
-        const uint64_t bits = packed & ((1ull << TRAIT_BITS) - 1) << (trait * TRAIT_BITS);
-
-        if ((set >> trait & 1) == 0)
-            continue;
-        if (bits == 0)
-            return 0;
-        selected |= bits;
-    }
-    return selected;
-}
-
-static json_t *table_get(const json_t *table, uint64_t key)
-{
-    return json_object_getn(table, (const char *)&key, sizeof key);
-}
-
-/* Take over the value. */
-static enum status table_set(json_t **table, uint64_t key, json_t *value)
-{
-    if (*table == NULL)
-        *table = json_object();
-    return json_object_setn_new_nocheck(*table, (const char *)&key, sizeof key, value) == 0
-               ? OK
-               : NO_MEMORY;
-}
-
-/* List a member under each set of its traits. */
-static enum status list_member(struct pass *pass, struct namesakes *namesakes, uint64_t number)
-{
-    struct import_member member;
-    struct traits traits = { 0 };
-    enum status status = existing_get(pass->members, number, &member);
-
-    for (int trait = 0; trait < TRAIT_COUNT && status == OK; trait++)
-        if (!traits_set(&traits, (enum trait)trait,
-                        existing_text(&member, trait_field((enum trait)trait))))
-            return NO_MEMORY;
-    for (unsigned set = 1; set < TRAIT_SETS && status == OK; set++) {
-        const uint64_t key = select_traits(pack_traits(&traits), set);
-        const bool shared = table_get(namesakes->members_by_traits, key) != NULL;
-
-        if (key != 0)
-            status = table_set(&namesakes->members_by_traits, key,
-                               json_integer((json_int_t)(shared ? MEMBER_AMBIGUOUS : number)));
-    }
-    return status;
-}
-
-static enum status add_namesake(struct pass *pass, struct namesakes *namesakes,
-                                const struct sort_record *record)
-{
-    enum status status = OK;
-
-    if (namesakes->members > NAMESAKES_MAX)
-        return record->value == HINT_BIT ? OK : list_member(pass, namesakes, record->low);
-    namesakes->packed[namesakes->members] = record->value;
-    namesakes->numbers[namesakes->members++] = record->low;
-    for (size_t i = 0;
-         namesakes->members > NAMESAKES_MAX && i < namesakes->members && status == OK; i++)
-        if (namesakes->packed[i] != HINT_BIT)
-            status = list_member(pass, namesakes, namesakes->numbers[i]);
-    return status;
-}
-
-/* Add a finding if one listed member shares more traits with the row than any other does. */
-static enum status find_closest(struct pass *pass, const struct namesakes *namesakes,
-                                uint64_t line, uint64_t packed)
-{
-    uint64_t closest = MEMBER_AMBIGUOUS;
-    int most = 0;
-
-    for (unsigned set = 1; set < TRAIT_SETS; set++) {
-        const json_t *number =
-            table_get(namesakes->members_by_traits, select_traits(packed, set));
-        const int same = __builtin_popcount(set);
-
-        if (number == NULL || same < most)
-            continue;
-        closest = same > most ? (uint64_t)json_integer_value(number) : MEMBER_AMBIGUOUS;
-        most = same;
-    }
-    return closest == MEMBER_AMBIGUOUS
-               ? OK
-               : add_finding(pass, line, FINDING_CLOSEST, closest, line);
-}
-
-/* Return a key for one trait of a row, or 0.  Only the phone number links other spellings. */
-static uint64_t row_key(const struct named_row *row, int trait)
-{
-    const uint64_t value = unpack_traits(row->packed).key[trait];
-
-    return value == 0 ? 0
-                      : (value * TRAIT_COUNT + (uint64_t)trait) << NAME_BITS |
-                            (trait == TRAIT_PHONE ? 0 : row->place & NAME_MASK);
-}
-
-/* Keep a row that is a distinct person. */
-static enum status keep_row(struct namesakes *namesakes, const struct named_row *row)
-{
-    unsigned shape = (row->packed & BARE_BIT) != 0 ? TRAIT_SETS : 0;
-    enum status status = OK;
-
-    for (int trait = 0; trait < TRAIT_COUNT; trait++)
-        shape |= row_key(row, trait) != 0 ? 1u << trait : 0;
-    if (namesakes->rows < NAMESAKES_MAX || (namesakes->shapes >> shape & 1) == 0) {
-        namesakes->shapes |= 1u << shape;
-        namesakes->row[namesakes->rows++] = *row;
-        return OK;
-    }
-    for (int trait = 0; trait < TRAIT_COUNT && status == OK; trait++) {
-        const uint64_t key = row_key(row, trait);
-
-        if (key != 0 && table_get(namesakes->rows_by_trait, key) == NULL)
-            status = table_set(&namesakes->rows_by_trait, key,
-                               json_stringn_nocheck((const char *)row, sizeof *row));
-    }
-    return status;
-}
-
-static struct likeness likeness_of(const struct named_row *earlier, const struct named_row *row)
-{
-    const struct traits earlier_traits = unpack_traits(earlier->packed);
-    const struct traits traits = unpack_traits(row->packed);
-
-    return traits_compare(&earlier_traits, &traits);
-}
-
-/* Rows that spell the name differently or that both have a key must have the same phone
- * number. */
-static bool may_be_one(const struct named_row *earlier, const struct named_row *row)
-{
-    const struct likeness likeness = likeness_of(earlier, row);
-    const bool by_name = ((earlier->place ^ row->place) & NAME_MASK) == 0 &&
-                         ((earlier->packed | row->packed) & BARE_BIT) != 0;
-
-    return (earlier->packed & row->packed & NUMBERED_BIT) == 0 &&
-           (by_name ? !likeness_is_none(&likeness) : likeness.same_phone);
-}
-
-/* Return the first earlier row that may be the same person, or else a zeroed one. */
-static struct named_row find_earlier(const struct namesakes *namesakes,
-                                     const struct named_row *row)
-{
-    struct named_row first = { 0 };
-
-    for (size_t i = 0; i < namesakes->rows && first.place == 0; i++)
-        if (may_be_one(&namesakes->row[i], row))
-            first = namesakes->row[i];
-    for (int trait = 0; trait < TRAIT_COUNT && namesakes->rows_by_trait != NULL; trait++) {
-        const json_t *found = table_get(namesakes->rows_by_trait, row_key(row, trait));
-        struct named_row earlier;
-
-        if (found == NULL)
-            continue;
-        memcpy(&earlier, json_string_value(found), sizeof earlier);
-        if ((first.place == 0 || earlier.place < first.place) && may_be_one(&earlier, row))
-            first = earlier;
-    }
-    return first;
-}
-
 /* Compare a row with earlier rows of the same name.  If one may be the same person, note the
  * repeat.  If both have only a name, also add a finding with that row's line and the trait that
  * differs. */
 static enum status compare_rows(struct pass *pass, struct namesakes *namesakes,
                                 const struct named_row *row)
 {
-    const struct named_row earlier = find_earlier(namesakes, row);
+    const struct named_row earlier = namesakes_find_earlier(namesakes, row);
     const uint64_t first = without_name(earlier.place);
     const uint64_t line = without_name(row->place);
     struct likeness likeness;
     enum status status;
 
     if (earlier.place == 0)
-        return keep_row(namesakes, row);
+        return namesakes_keep_row(namesakes, row);
     if ((status = add_repeat(pass, line, first)) != OK ||
         (earlier.packed & row->packed & BARE_BIT) == 0)
         return status;
-    likeness = likeness_of(&earlier, row);
+    likeness = namesakes_likeness(&earlier, row);
     return add_finding(pass, line, FINDING_NAME,
                        likeness.differ == 0 ? 0 : likeness.other + 1ull, first);
 }
@@ -742,8 +512,8 @@ static enum status note_named(struct pass *pass, struct namesakes *namesakes, ui
     enum status status = OK;
 
     if (++namesakes->seen == 1 && namesakes->members == 1) {
-        const struct traits member = unpack_traits(namesakes->packed[0]);
-        const struct traits row = unpack_traits(packed);
+        const struct traits member = namesakes_unpack(namesakes->packed[0]);
+        const struct traits row = namesakes_unpack(packed);
         const struct likeness likeness = traits_compare(&member, &row);
 
         pass->join->confirmed += likeness.same > 0 && likeness.differ == 0;
@@ -761,14 +531,9 @@ static enum status join_name(struct pass *pass, struct namesakes *namesakes,
     const uint64_t line = without_name(record->low);
     enum status status = OK;
 
-    if (record->high != namesakes->name) {
-        namesakes->name = record->high;
-        namesakes->members = namesakes->seen = namesakes->rows = 0;
-        namesakes->shapes = 0;
-        namesakes_done(namesakes);
-    }
+    namesakes_enter(namesakes, record->high);
     if ((record->low & ROW_BIT) == 0)
-        return add_namesake(pass, namesakes, record);
+        return namesakes_add_member(namesakes, record);
     if (finding == FINDING_HINT && namesakes->members > NAMESAKES_MAX)
         return OK; /* such as an office's number */
     if (finding == FINDING_NAMESAKE)
@@ -777,15 +542,17 @@ static enum status join_name(struct pass *pass, struct namesakes *namesakes,
         status = add_finding(pass, line, finding, namesakes->numbers[i], line);
     if (status != OK || (record->value & TRAITS_BIT) == 0)
         return status;
-    if (namesakes->members_by_traits != NULL &&
-        (status = find_closest(pass, namesakes, line, record->value)) != OK)
+    const uint64_t closest = namesakes_find_closest(namesakes, record->value);
+
+    if (closest != MEMBER_AMBIGUOUS &&
+        (status = add_finding(pass, line, FINDING_CLOSEST, closest, line)) != OK)
         return status;
     return compare_rows(pass, namesakes, &(struct named_row){ record->low, record->value });
 }
 
 static enum status join_names(struct pass *pass)
 {
-    CLEANUP(namesakes_done) struct namesakes namesakes = { 0 };
+    CLEANUP(namesakes_done) struct namesakes namesakes = { .existing = pass->members };
     struct sort_record record;
     enum status status;
 

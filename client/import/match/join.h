@@ -89,15 +89,11 @@ enum finding {
     FINDING_COUNT
 };
 
-/* Replaces a member's number if two members have the same key. */
-#define MEMBER_AMBIGUOUS UINT64_MAX
-
 struct same_key {
     uint64_t member; /* its number, 0 or MEMBER_AMBIGUOUS */
     uint64_t first;  /* line of the first row with that key */
 };
 
-#define NAMESAKES_MAX 8 /* how many members with the same name are compared one by one */
 struct findings {
     uint64_t line;
     struct same_key by[FINDING_COUNT];

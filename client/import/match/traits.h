@@ -8,6 +8,8 @@
 
 #include "proto/base/mp.h"
 
+#define NAMESAKES_MAX 8 /* how many members with the same name are compared one by one */
+
 /* X(name, field) */
 #define TRAIT_TABLE(X)                                                                         \
     X(PHONE, "phone")                                                                          \
