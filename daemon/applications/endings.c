@@ -32,6 +32,7 @@
  * time while members keep changing. */
 #define READS_PER_MS 4
 #define SETTLE_SPACINGS_MAX 8 /* how long a pass waits for a series of changes to end */
+#define SERIES_ROWS_MIN 32    /* in one turn; single edits put no pass off */
 #define DERIVED_IDS_MAX 16
 #define DAY_S (24 * 3600)
 
@@ -376,7 +377,9 @@ static enum status read_hq_changes(struct node *node)
     const struct feed_basis basis = feed_basis_of(node, hq, TIER_FEDERATION);
     const struct feed_mark *mark = feeds_mark(node, hq, TIER_FEDERATION);
     struct endings *endings = node->endings;
-    const bool has_news = node->linked->changed || endings->hq_seq != mark->seq;
+    const bool is_series =
+        mark->seq >= endings->hq_seq + SERIES_ROWS_MIN ||
+        (node->linked->changed && store_rows_put(&node->turn->txn) >= SERIES_ROWS_MIN);
     struct change row;
 
     endings->due |= node->linked->changed || !feed_basis_equal(endings->hq_basis, basis) ||
@@ -393,7 +396,7 @@ static enum status read_hq_changes(struct node *node)
                 return AGAIN;
         endings->due = status != NOT_FOUND;
     }
-    if (endings->due && has_news)
+    if (endings->due && is_series && endings->found.due == 0)
         settling_note(&endings->settling, turn_now(node),
                       SETTLE_SPACINGS_MAX * spacing_ms(node));
     node->linked->changed = false;

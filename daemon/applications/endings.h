@@ -5,7 +5,7 @@
  * A pass compares every linked member with this chapter's copy of HQ's feed, so it does not
  * matter when or how that copy changed.  It counts before it acts, and too many erasures wait
  * for the operator.  applications.c runs it in slices.  Most edits at HQ need no pass,
- * and a long series of changes shares one. */
+ * and the parts of a long list or a merger share one. */
 #ifndef CHAPTERD_APPLICATIONS_ENDINGS_H
 #define CHAPTERD_APPLICATIONS_ENDINGS_H
 

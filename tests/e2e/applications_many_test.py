@@ -63,5 +63,24 @@ def test_a_long_list():
         becomes(fr, member, status="left", hq_link="ended")
 
 
+def test_single_edits_do_not_put_off_an_erasure():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        gone = put_all(hq, [person(number) for number in range(0, 3000 * EVERY, EVERY)])[0]
+        wait_until(lambda: len(members_of(fr)) == 3000, 2 * MENDED, "all arrive", 0.3)
+        fr.ctl("members", "applications", "approve", "all")
+        wait_until(lambda: all(m["hq_link"] == "home" for m in members_of(fr)), 2 * MENDED,
+                   "all have their home", 0.3)
+        linked = next(m["id"] for m in members_of(fr) if m["hq_id"] == gone)
+        own = fr.add(name="Often Edited", email="often@example.org")["id"]
+        hq.ask("members.erase", id=gone)
+
+        def is_gone_after_an_edit():
+            fr.ctl("members", "edit", own, f"city=Town {time.monotonic_ns()}")
+            return fr.ctl("members", "show", linked, check=False)[0] != 0
+
+        wait_until(is_gone_after_an_edit, MENDED / 2, "the erasure follows", 0.05)
+
+
 if __name__ == "__main__":
-    main(test_a_long_list)
+    main(test_a_long_list, test_single_edits_do_not_put_off_an_erasure)
