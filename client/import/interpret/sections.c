@@ -21,6 +21,7 @@
 #define USUAL_DIGITS 9
 #define USUAL_SIZE 16
 #define USUAL_MAX UINT64_C(99999999900)
+#define LONG_ADDENDS_MIN 8 /* fewer may give the sum by chance */
 #define AMOUNT_DIGITS_MAX 16
 #define AMOUNT_SIZE_MAX 32
 #define AMOUNT_MAX UINT64_C(999999999999999900)
@@ -158,6 +159,7 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
     size_t amounts = 0;
     bool sum = false;
     bool usual_sum = false;
+    bool sure_sum = false;
 
     for (size_t i = 0; i < survey->count; i++) {
         const struct slice cell = columns_cell(row, i);
@@ -175,6 +177,8 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
         amounts += amount != NO_SUM && is_usual && survey->column[i].holds == HOLDS_OWN;
         sum |= adds_up;
         usual_sum |= adds_up && is_usual;
+        sure_sum |= adds_up && (is_usual || sections->addends[i] >= LONG_ADDENDS_MIN);
+        sections->addends[i] += amount != 0;
         sections->sums[i] = amount == NO_SUM ? NO_SUM : sections->sums[i] + amount;
         if (sections->sums[i] > sum_max(survey, i))
             sections->sums[i] = NO_SUM;
@@ -188,7 +192,7 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
         copy_line(first, sections->total.text)) {
         sections->total.line = row->line;
         sections->total.sum = true;
-        sections->total.adds_up = sum;
+        sections->total.adds_up = sure_sum;
         sections->total.overlooked = survey->rows >= TOTAL_NOTICED || !(usual_sum || has_label);
     }
     if (sections->fewest == 0 || filled < sections->fewest)

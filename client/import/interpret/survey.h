@@ -57,11 +57,12 @@ struct sections {
     char end_text[SECTION_TEXT_SIZE];
     size_t fewest; /* filled cells in any member's row so far */
     uint64_t sums[CSV_COLUMNS_MAX];
-    bool has_long[CSV_COLUMNS_MAX]; /* the column has had an unusually long number */
-    struct section total;           /* the last row, if it has a sum */
-    bool failed;                    /* memory ran out */
-    size_t noticed;                 /* sections that are not overlooked */
-    uint64_t last_noticed;          /* the line of the last of them */
+    uint64_t addends[CSV_COLUMNS_MAX]; /* the cells in each sum that are not zero */
+    bool has_long[CSV_COLUMNS_MAX];    /* the column has had an unusually long number */
+    struct section total;              /* the last row, if it has a sum */
+    bool failed;                       /* memory ran out */
+    size_t noticed;                    /* sections that are not overlooked */
+    uint64_t last_noticed;             /* the line of the last of them */
     size_t count;
     size_t capacity;
     struct section *list; /* in the order of the lines */

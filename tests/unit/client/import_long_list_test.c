@@ -246,6 +246,14 @@ static void test_total_of_billions(void **state)
     read_list(BY_PERSON, "", "name");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(0), "Sukarno");
+
+    /* Two members share an account, and the others have none. */
+    begin("name|email|Account");
+    for (int i = 0; i < 20; i++)
+        add_member(i == 3 ? "4400123456" : "0");
+    add("Sukarno||4400123456");
+    read_list(UNATTENDED, "", "name");
+    assert_string_equal(from_end(0), "Sukarno");
 }
 
 static void make_total(int members)
