@@ -45,14 +45,14 @@ int mdb_cursor_get(MDB_cursor *cursor, MDB_val *key, MDB_val *data, MDB_cursor_o
     return real(cursor, key, data, op);
 }
 
-int mdb_get(MDB_txn *txn, MDB_dbi table, MDB_val *key, MDB_val *data)
+int mdb_get(MDB_txn *txn, MDB_dbi dbi, MDB_val *key, MDB_val *data)
 {
     static __typeof__(mdb_get) *real;
 
     if (real == NULL)
         *(void **)&real = dlsym(RTLD_NEXT, "mdb_get");
     work.lookups++;
-    return real(txn, table, key, data);
+    return real(txn, dbi, key, data);
 }
 
 int mdb_cursor_put(MDB_cursor *cursor, MDB_val *key, MDB_val *data, unsigned flags)
