@@ -39,10 +39,13 @@ def test_a_long_list():
         hq.add(name="Alfred", email="alfred@example.fr")
         applicants = PEOPLE // EVERY
 
+        # HQ knows that the link is fast only if fr fetches the feed from HQ itself.
+        de.stop()
         fr.start()
         wait_until(lambda: len(members_of(fr)) == applicants + 2, 2 * MENDED, "all arrive", 0.1)
         heads = fr.counters()["heads_signed"]
         check(heads <= 8, f"every node has to fetch {heads} heads")
+        de.start()
         outcome = fr.json("members", "applications", "approve", "all")
         check(len(set(outcome["answered"])) == applicants, len(outcome["answered"]))
         check([row["name"] for row in fr.json("members", "applications")] == ["Ada King"],
