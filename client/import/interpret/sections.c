@@ -16,15 +16,15 @@
 #define PLAIN_NOTICED 64   /* after so many sections, a plain row is overlooked */
 #define SINGLES_SPARE 64   /* rows with one cell may outnumber the others by about so many */
 #define TOTAL_NOTICED 2000 /* a total below so many rows is overlooked */
-/* A longer number is more often a phone or account number.  It counts only toward an exact sum,
- * which is overlooked. */
+/* A number beyond these limits is often a phone or account number.  It marks a total only as
+ * the exact sum of its column, and that question stops no unattended import. */
 #define USUAL_DIGITS 9
 #define USUAL_SIZE 16
-#define USUAL_MAX UINT64_C(99999999900)
-#define LONG_ADDENDS_MIN 8 /* fewer may give the sum by chance */
+#define USUAL_HUNDREDTHS_MAX UINT64_C(99999999900)
+/* A cell beyond these limits is not an amount. */
 #define AMOUNT_DIGITS_MAX 16
 #define AMOUNT_SIZE_MAX 32
-#define AMOUNT_MAX UINT64_C(999999999999999900)
+#define AMOUNT_HUNDREDTHS_MAX UINT64_C(999999999999999900)
 #define NO_SUM UINT64_MAX
 
 static bool copy_line(struct slice text, char out[SECTION_TEXT_SIZE])
@@ -146,8 +146,8 @@ static uint64_t sum_max(const struct survey *survey, size_t at)
     const enum column_holds holds = survey->column[at].holds;
 
     if (holds == HOLDS_OWN || holds == HOLDS_PAID)
-        return AMOUNT_MAX;
-    return survey->sections.has_long[at] ? 0 : USUAL_MAX;
+        return AMOUNT_HUNDREDTHS_MAX;
+    return survey->sections.has_long[at] ? 0 : USUAL_HUNDREDTHS_MAX;
 }
 
 /* Keep the row if it is emptier than all above it, and has the sum of one of their columns or
@@ -177,7 +177,8 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
         amounts += amount != NO_SUM && is_usual && survey->column[i].holds == HOLDS_OWN;
         sum |= adds_up;
         usual_sum |= adds_up && is_usual;
-        sure_sum |= adds_up && (is_usual || sections->addends[i] >= LONG_ADDENDS_MIN);
+        /* A long number that only repeats one other is more likely a shared account. */
+        sure_sum |= adds_up && (is_usual || sections->addends[i] > 1);
         sections->addends[i] += amount != 0;
         sections->sums[i] = amount == NO_SUM ? NO_SUM : sections->sums[i] + amount;
         if (sections->sums[i] > sum_max(survey, i))
@@ -201,8 +202,7 @@ static void look_for_sum(struct survey *survey, const struct csv_row *row, struc
 
 /* --- headings ----------------------------------------------------------------------------- */
 
-/* Beyond SECTIONS_MAX, a section is overlooked.  If the list also has former members, the
- * question "many-headings" replaces those about the later headings. */
+/* Keep every section.  Beyond SECTIONS_MAX, a question about it stops no unattended import. */
 static void add_section(struct sections *sections, struct section section)
 {
     const bool is_beyond = !section.overlooked && sections->noticed == SECTIONS_MAX;
@@ -210,8 +210,6 @@ static void add_section(struct sections *sections, struct section section)
 
     sections->overflowed |= is_beyond && sections->any_former && section.stray != STRAY_HEADER;
     section.overlooked |= is_beyond;
-    if (section.overlooked && sections->overflowed)
-        return;
     list = array_grow(sections->list, sizeof *list, sections->count, &sections->capacity, 16);
     if (list == NULL) {
         sections->failed = true;
@@ -372,12 +370,8 @@ bool sections_look(struct survey *survey, const struct csv_row *row)
     look_for_sum(survey, row, text);
     if (sections->count > 0 && columns_cell(row, survey_find(survey, HOLDS_EXPIRES)).size == 0)
         sections->last_undated = row->line;
-    for (size_t i = sections->count; i-- > 0;)
-        if (sections->list[i].stray != STRAY_HEADER) {
-            sections->list[i].unstated +=
-                columns_cell(row, survey_find(survey, HOLDS_STATUS)).size == 0;
-            break;
-        }
+    if (sections->count > 0 && columns_cell(row, survey_find(survey, HOLDS_STATUS)).size == 0)
+        sections->list[sections->count - 1].unstated++;
     return true;
 }
 
@@ -450,7 +444,7 @@ static bool is_doubtful(const struct survey *survey, const struct section *secti
              (survey->foreign || odd || (section->apart && !section->heading && !one_word))));
 }
 
-/* Count the rows below an overlooked section also for the section above it. */
+/* Add the rows below a repeated header or an overlooked section to the section above. */
 static void pass_up_unstated(struct sections *sections)
 {
     uint64_t below = 0;
@@ -458,10 +452,8 @@ static void pass_up_unstated(struct sections *sections)
     for (size_t i = sections->count; i-- > 0;) {
         struct section *section = &sections->list[i];
 
-        if (section->stray == STRAY_HEADER)
-            continue;
         section->unstated += below;
-        below = section->overlooked ? section->unstated : 0;
+        below = section->overlooked || section->stray == STRAY_HEADER ? section->unstated : 0;
     }
 }
 
@@ -552,8 +544,8 @@ void sections_finish(struct survey *survey)
     }
     if (sections->overflowed && !questions_accepted(questions, survey->map, "many-headings")) {
         questions_add(questions, "many-headings", SLICE_NONE,
-                      "The list has more than %d headings, and the later ones cannot set a "
-                      "status. Add a status column or split the file. Import it as it is?",
+                      "The list has more than %d headings, so a wrong status is easy to miss. "
+                      "A status column is safer. Import it as it is?",
                       SECTIONS_MAX);
         questions_choice_accept(questions, N_("Import it as it is"));
     }

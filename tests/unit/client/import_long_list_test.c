@@ -225,6 +225,29 @@ static void test_more_headings_than_the_limit(void **state)
     assert_string_equal(from_end(0), "left");
 }
 
+/* The last heading within the limit must not give its status to the rest of the list. */
+static void test_headings_beyond_the_limit_set_the_status(void **state)
+{
+    static const char answers[] = "left = Former members\n"
+                                  "empty = Active members\n"
+                                  "accept = many-headings";
+
+    (void)state;
+    begin("name|email|country");
+    for (int i = 0; i < 300; i++) {
+        add("Active members||");
+        for (int member = 0; member < 3; member++)
+            add_member("FR");
+        add("Former members||");
+        add_member("FR");
+    }
+    read_list(UNATTENDED, answers, "status");
+    assert_string_equal(asked, "");
+    assert_string_equal(from_end(2), "");
+    assert_string_equal(from_end(1), "skipped");
+    assert_string_equal(from_end(0), "left");
+}
+
 static void test_total_of_billions(void **state)
 {
     (void)state;
@@ -234,6 +257,14 @@ static void test_total_of_billions(void **state)
     add("Sakabehe||Rp 3.000.000.000,00");
     read_list(BY_PERSON, "no_payments = Fee", "name");
     assert_string_equal(asked, "?total-row");
+    read_list(UNATTENDED, "no_payments = Fee", "name");
+    assert_string_equal(asked, "~total-row");
+    assert_string_equal(from_end(0), "skipped");
+
+    begin("name|email|Fee");
+    for (int i = 0; i < 4; i++)
+        add_member("Rp 2.500.000,00");
+    add("Sakabehe||Rp 10.000.000,00");
     read_list(UNATTENDED, "no_payments = Fee", "name");
     assert_string_equal(asked, "~total-row");
     assert_string_equal(from_end(0), "skipped");
@@ -385,6 +416,7 @@ int main(void)
         cmocka_unit_test(test_towns_below_former_members),
         cmocka_unit_test(test_heading_after_bare_names),
         cmocka_unit_test(test_more_headings_than_the_limit),
+        cmocka_unit_test(test_headings_beyond_the_limit_set_the_status),
         cmocka_unit_test(test_total_of_billions),
         cmocka_unit_test(test_total),
         cmocka_unit_test(test_unpaid_after_many_amounts),
