@@ -23,7 +23,7 @@
 #define SLICE_WORK 1024            /* records read in one turn */
 #define SLICE_PAUSE_MS 4           /* unless a request is waiting */
 #define SETTLE_MS 1000             /* related changes of other feeds arrive meanwhile */
-#define SETTLE_MAX_MS (10 * 60000) /* a scan waits no longer for the changes to end */
+#define SETTLE_MAX_MS (10 * 60000) /* the longest wait for a series of changes to end */
 #define WORK_PER_PAUSE_MS 20
 
 /* --- transferred members whom an import has added again ----------------------------------- */

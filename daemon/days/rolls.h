@@ -64,7 +64,8 @@ enum status rolls_next_date(struct store_txn *txn, int32_t after, int32_t *out_d
  * is given, also build that member's proof, or return NOT_FOUND if they are not on the roll. */
 enum status rolls_prove(struct node *node, const struct tally *tally, const uint8_t *id,
                         struct roll_line *out) MUST_CHECK;
-/* Check the same, but read a roll only once until some roll is deleted. */
+/* Check that the stored roll matches the tally.  A match is remembered until any roll is
+ * deleted. */
 enum status rolls_has(struct node *node, const struct tally *tally) MUST_CHECK;
 
 /* Blank erased members in a few blocks, and advance `after`, which is "" at first.  Returns

@@ -15,7 +15,7 @@ bool involvement_read(const struct node *node, uint32_t feed, const struct chang
            (feed == node->feeds->own || strcmp(out_transfer->to, node->self->code) == 0);
 }
 
-static bool counts(const struct node *node, uint32_t feed, const struct change *record)
+static bool is_relevant(const struct node *node, uint32_t feed, const struct change *record)
 {
     struct transfer transfer;
 
@@ -24,7 +24,7 @@ static bool counts(const struct node *node, uint32_t feed, const struct change *
             transfer.state == TRANSFER_WITHDRAWN);
 }
 
-/* Return true only if all rows after `since` were read, and none is such a transfer. */
+/* Return true only if all rows after `since` were read, and none is relevant. */
 static bool has_gained_none(struct node *node, uint32_t feed, const struct involvement *since)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
@@ -33,18 +33,18 @@ static bool has_gained_none(struct node *node, uint32_t feed, const struct invol
                                            TIERS_FEDERATION, since->seq, &cursor);
 
     while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK)
-        if (counts(node, feed, &row))
+        if (is_relevant(node, feed, &row))
             return false;
     return status == NOT_FOUND;
 }
 
-/* Move the iterator to the next such transfer. */
+/* Move the iterator to the next relevant transfer. */
 static bool find(struct typed_records *records)
 {
     struct change record;
 
     while (typed_records_next(records, &record))
-        if (counts(records->node, records->feed, &record))
+        if (is_relevant(records->node, records->feed, &record))
             return true;
     return false;
 }
@@ -56,7 +56,7 @@ static bool has_any(struct node *node, uint32_t feed, struct involvement *last)
 
     if (last->found.node != NULL &&
         ((typed_records_get(node, feed, RECORD_TRANSFER, last->found.after, &record) &&
-          counts(node, feed, &record)) ||
+          is_relevant(node, feed, &record)) ||
          find(&last->found)))
         return true;
     last->found = typed_records_of(node, feed, RECORD_TRANSFER);

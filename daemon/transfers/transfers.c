@@ -27,8 +27,10 @@
 
 #include <sodium.h>
 
-/* An erasure follows only TRAIL_STOPS_MAX moves.  The rest is left for dissolutions. */
+/* An erasure follows a person through TRAIL_STOPS_MAX moves.  This limit is lower, because a
+ * dissolution must be able to move the person again. */
 #define TRANSFERS_MAX 50
+_Static_assert(TRANSFERS_MAX < TRAIL_STOPS_MAX, "an erasure can follow every transfer");
 #define LOG_LINES_MAX 100 /* in each period */
 #define LOG_PERIOD_MS 60000
 #define RECORDS_PER_ARRIVAL 2 /* the member and the arrival */
@@ -319,7 +321,7 @@ enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE],
     enum status status;
 
     if (has_moved_too_often(node, member))
-        return refuse(result, "that member has been transferred 50 times, which is the limit. "
+        return refuse(result, "that member has reached the limit on transfers. "
                               "Remove the member, and let the new chapter add them");
     if (transfer_view_of_member(node, member, &view)) {
         if (view.old.state != TRANSFER_REFUSED)

@@ -321,8 +321,8 @@ static void depart(struct hq *hq)
     turns(hq, 2);
 }
 
-/* Let members depart for so long, with pauses of a tenth of the time so far.  Return the number
- * of the audit's passes. */
+/* Write departures for `length_ms`.  Each pause lasts a tenth of the elapsed time.  Return how
+ * many passes the audit made meanwhile. */
 static uint64_t depart_for(struct hq *hq, int64_t length_ms)
 {
     const uint64_t before = hq->node->audit->passes;
