@@ -1,27 +1,39 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Find the programs of the last release, for the cases that mix versions."""
+"""Find the programs of earlier releases, for the cases that mix versions."""
 
 import filecmp
 import os
 import subprocess
 
 from federation import BIN, check
-from skips import EXIT_SKIPPED, skip
+from skips import EXIT_SKIPPED, not_applicable, skip
 
 BUILDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "former")
+RELEASES = ("1.8.0", "1.0.0")
+LAST, OLDEST = RELEASES[0], RELEASES[-1]
+# Building a release takes minutes, so only the long form of the tests has them all.
+TESTED = RELEASES if os.environ.get("CHAPTERD_TEST_LONG") else (LAST,)
 
 
-def former_programs():
-    """Return the directory that CHAPTERD_FORMER names, or else the one that tests/former builds.
-    Without git's history, record a skip and return None."""
-    directory = os.environ.get("CHAPTERD_FORMER")
+def former_programs(version=LAST):
+    """Return the directory that tests/former builds, or for the last release the one that
+    CHAPTERD_FORMER names.  If this run cannot have the release, record why and return None."""
+    if version not in TESTED:
+        not_applicable("version %s takes part only with CHAPTERD_TEST_LONG" % version)
+        return None
+    directory = version == LAST and os.environ.get("CHAPTERD_FORMER")
     if not directory:
-        built = subprocess.run([BUILDER], stdout=subprocess.PIPE, text=True)
+        built = subprocess.run([BUILDER, version], stdout=subprocess.PIPE, text=True)
         if built.returncode == EXIT_SKIPPED:
             skip(built.stdout.strip(), fails_ci=False)
             return None
-        check(built.returncode == 0, "tests/former could not build the last release")
+        check(built.returncode == 0, "tests/former could not build version " + version)
         directory = built.stdout.strip()
     check(not filecmp.cmp(os.path.join(directory, "chapterd"), os.path.join(BIN, "chapterd")),
           directory + " has the programs under test, not those of a former version")
     return directory
+
+
+def each_release():
+    """Return {version: directory} for the releases that this run has."""
+    return {version: directory for version in TESTED if (directory := former_programs(version))}

@@ -6,7 +6,7 @@ import itertools
 from dated import Dated
 from days_test import equal
 from federation import BIN, Federation, check, main
-from former import former_programs
+from former import OLDEST, former_programs
 from import_classes_test import codes, give, listed, stored
 from list_server import ListServer, runs, shown
 
@@ -170,7 +170,7 @@ def test_a_source_across_new_year():
 
 
 def test_lists_go_on_after_an_upgrade():
-    former = former_programs()
+    former = former_programs(OLDEST)
     if former is None:
         return
     with Federation().using(former) as f:

@@ -11,7 +11,7 @@ from dated import Dated
 from days_test import bytes_of, refused
 from dues_test import has
 from federation import BIN, MENDED, check, main, wait_until
-from former import former_programs
+from former import OLDEST, former_programs
 from hq_restore_test import recover, restore
 from year_test import published, setting
 
@@ -87,7 +87,7 @@ def check_year_after_upgrade(f, fr):
 
 
 def test_a_year_with_a_former_chapter():
-    if not (former := former_programs()):
+    if not (former := former_programs(OLDEST)):
         return
     f = Dated(begins="2031-12-10 12:00")
     f.bin = former

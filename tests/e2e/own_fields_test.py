@@ -5,7 +5,7 @@ from api import add, equal
 from applying import becomes, linked, record
 from classes_test import import_text, is_refused
 from federation import BIN, Federation, check, main
-from former import former_programs
+from former import OLDEST, former_programs
 from gate_test import ANN, BOB, imported, person
 from mirror_test import load, mirror, named, roster
 
@@ -62,8 +62,8 @@ def test_a_mirror_has_its_own_mark():
         equal(hq.ctl("export")[1], exported)
 
 
-def test_the_marks_of_the_last_release_hold():
-    former = former_programs()
+def test_marks_under_the_old_name_hold():
+    former = former_programs(OLDEST)
     if former is None:
         return
     with Federation().using(former) as f:
@@ -87,4 +87,4 @@ def test_the_marks_of_the_last_release_hold():
 
 if __name__ == "__main__":
     main(test_custom_until_the_feature_is_used, test_a_mirror_has_its_own_mark,
-         test_the_marks_of_the_last_release_hold)
+         test_marks_under_the_old_name_hold)

@@ -9,7 +9,7 @@ import uuid
 
 from dated import Dated
 from federation import BIN, MENDED, Node, check, main, wait_until
-from former import former_programs
+from former import OLDEST, former_programs
 
 PERSON = {"name": "Zoé Durand", "country": "BE", "joined": "2001-02-03", "expires": "2040-05-06"}
 CLUB = {"name": "Canary Club", "kind": "organization"}
@@ -207,7 +207,7 @@ def test_retention():
 
 
 def test_retention_after_an_upgrade():
-    if not (former := former_programs()):
+    if not (former := former_programs(OLDEST)):
         return
     with Dated().using(former) as f:
         hq = f.hq

@@ -10,7 +10,7 @@ import time
 
 from dated import Dated
 from federation import BIN, CLEARED, HEARD, check, main, wait_until
-from former import former_programs
+from former import each_release
 from merger_test import compactions
 from seats_test import NO_ID, add, holders, notices, refused
 
@@ -105,14 +105,17 @@ def test_there_and_back():
 
 
 def test_there_and_back_through_former_nodes():
-    if former := former_programs():
+    for former in each_release().values():
         there_and_back(former)
 
 
 def test_to_a_former_node_and_back():
+    for former in each_release().values():
+        to_a_former_node_and_back(former)
+
+
+def to_a_former_node_and_back(former):
     """Each version opens the box that the other has sealed, and passes an erasure on."""
-    if not (former := former_programs()):
-        return
     with Dated() as f:
         fr = f.join("fr")
         f.bin = former

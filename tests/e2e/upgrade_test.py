@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Upgrade a running federation from the last release (former.py), node by node."""
+"""Upgrade a running federation from each earlier release (former.py), node by node."""
 
 import threading
 import time
@@ -9,7 +9,7 @@ from applying import approve, becomes, linked, members, sign_up
 from dated import Dated
 from days_test import bytes_of
 from federation import BIN, HEARD, MENDED, SLOW, Federation, check, main, wait_until
-from former import former_programs
+from former import OLDEST, each_release
 from mirror_test import mirror, named, roster
 from mixed_year_test import DAY, EARLIER, amounts, certificate, close, upgrade
 
@@ -61,11 +61,9 @@ def wait_for_all_writes(f):
     wait_until(arrived, HEARD, "both versions have each other's changes", 0.1)
 
 
-def test_one_by_one():
+def upgrade_one_by_one(former):
     """Twelve nodes keep writing.  No acknowledged write is lost, and a writer waits only for the
     restart of its own node."""
-    if not (former := former_programs()):
-        return
     with Federation().using(former) as f:
         f.join_all(LISTENING, DIAL_ONLY)
         f.all_have_roster(f.running())
@@ -97,6 +95,11 @@ def test_one_by_one():
             len(there), max(w.longest_s for w in writers)))
 
 
+def test_one_by_one():
+    for former in each_release().values():
+        upgrade_one_by_one(former)
+
+
 def fill(f, listed):
     """Ann is linked to de, Bob to both chapters, and Cid waits at de.  fr mirrors a list."""
     hq, de, fr = f.hq, f.join("de"), f.join("fr", listen=False)
@@ -118,7 +121,7 @@ def fill(f, listed):
 
 def facts_at(node):
     """Return (id, name, value) for each field that this node can read, in every chapter.
-    The last release takes the internal fields of a newer chapter for custom ones."""
+    Version 1.0.0 takes the internal fields of a newer chapter for custom ones."""
     return {(m["id"], name, m[name])
             for m in node.ask("members.list", limit=1000)["members"] + members(node)
             for name in m.keys() - BOOKKEEPING
@@ -139,9 +142,8 @@ def bills_of(f, node):
             bytes_of(certificate(f, node, EARLIER, "--detailed")))
 
 
-def upgrade_in_order(*order):
-    if not (former := former_programs()):
-        return
+def upgrade_in_order(version, former, order):
+    upgrade_node = upgrade_with_links if version == OLDEST else upgrade
     with Dated(begins="2031-12-10 12:00").using(former) as f:
         listed = roster(20, notes="from the list")
         cid = fill(f, listed)
@@ -152,7 +154,7 @@ def upgrade_in_order(*order):
             f.hq_has_all()
             leaver = named(fr, listed.pop()["name"])["id"]
             kept = [{fact for fact in facts_at(node) if fact[0] != leaver} for node in f.running()]
-            upgrade_with_links(f.nodes[code])
+            upgrade_node(f.nodes[code])
             mirror(fr, listed)
             f.agree(MENDED)
             f.hq_has_all()
@@ -169,11 +171,13 @@ def upgrade_in_order(*order):
 
 
 def test_members_and_bills_with_hq_first():
-    upgrade_in_order("hq", "fr", "de")
+    for version, former in each_release().items():
+        upgrade_in_order(version, former, ("hq", "fr", "de"))
 
 
 def test_members_and_bills_with_hq_last():
-    upgrade_in_order("de", "fr", "hq")
+    for version, former in each_release().items():
+        upgrade_in_order(version, former, ("de", "fr", "hq"))
 
 
 main(test_one_by_one, test_members_and_bills_with_hq_first, test_members_and_bills_with_hq_last)

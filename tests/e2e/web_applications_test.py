@@ -6,7 +6,7 @@ from api import equal
 from applying import approve, becomes, sign_up
 from browser import browser_of, run
 from federation import BIN, Federation, check
-from former import former_programs
+from former import OLDEST, former_programs
 from web_days_test import finish_dialog
 
 LIST = """name,email,applies_to
@@ -176,7 +176,7 @@ def confirm_held_changes(hq, older):
 def test_apply_and_approve():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr", listen=False)
-        f.bin = former_programs() or BIN
+        f.bin = former_programs(OLDEST) or BIN
         lu = f.join("lu", listen=False, start=False)
         f.bin = BIN
         hq.ctl("classes", "set", "Student=vote")
