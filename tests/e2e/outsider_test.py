@@ -109,7 +109,9 @@ def verdict(data, label="", with_dues=True):
     return True
 
 
-def test_issued():
+def issue_each_version(examine):
+    """Close two dates, whose certificates have the four versions.  examine(node, date) checks the
+    default and the detailed one, and returns their versions."""
     with Dated() as f:
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
         hq.ctl("classes", "set", "student=no-vote")
@@ -127,7 +129,7 @@ def test_issued():
             f.signed(date)
             hq.ctl("days", "close", date)
             f.agree()
-            return compare(fr, date)
+            return examine(fr, date)
 
         equal(close("2031-07-01"), (1, 2))
         person = sign_up(hq, "Ann", "de fr")
@@ -136,8 +138,12 @@ def test_issued():
         equal(close("2031-07-02"), (4, 3))
 
 
+def test_issued():
+    issue_each_version(compare)
+
+
 def test_released():
-    for name in "e81728c", "history":
+    for name in "0090720", "e81728c", "history":
         with tarfile.open(os.path.join(PROTO, "../tests/released", name,
                                        "federation.tar.xz")) as archive:
             check(verdict(archive.extractfile("day.cert").read()), name)

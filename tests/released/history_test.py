@@ -1,17 +1,18 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Today's daemon opens federations that two earlier commits wrote, and gives the same answers."""
+"""Today's daemon opens federations that three earlier commits wrote, and gives the same answers."""
 
 import json
 import os
 import tarfile
 
 from released_test import HERE, WIDE, own_network  # also puts e2e/ on the path
+from applying import matches, members
 from dated import Dated
-from federation import MENDED, Node, check, fit_marker, main, wait_until
+from federation import HEARD, MENDED, Node, check, fit_marker, main, wait_until
 from skips import not_applicable, skip_all
 
 # Keys whose values depend on when or where the question is asked.
-VARYING = {"as_of", "chapters_current"}
+VARYING = {"as_of", "chapters_current", "stale_chapters", "version"}
 
 
 class History(Dated):
@@ -60,7 +61,7 @@ def check_answers(f, answers):
         check(not found, "%s at %s: %s" % (words, code, found[:5]))
 
 
-def same_answers_and_undo(folder, **clock):
+def same_answers_and_undo(folder, go_on=lambda f: None, **clock):
     if not WIDE:
         not_applicable("the stores need a machine with 64-bit addresses")
         return
@@ -77,6 +78,7 @@ def same_answers_and_undo(folder, **clock):
         check(gone == 5, "the undo removed %d of the import's 5 new members" % gone)
         member = fr.json("members", "show", f.recorded["changed_by_import"])
         check(member["city"] == "Ville", "the import's change of the city stays: %s" % member)
+        go_on(f)
         f.agree()
         f.verify_all()
         f.check_logs()
@@ -90,7 +92,45 @@ def test_e81728c():
     same_answers_and_undo("e81728c", begins="2027-03-15 00:15")  # before lu's source is overdue
 
 
+def finish_work(f):
+    """The transfer and the application that version 1.8.0 left open come to their ends."""
+    fr, lu = f.nodes["fr"], f.nodes["lu"]
+    offer, = lu.json("members", "transfers")
+    lu.ctl("members", "transfers", "accept", offer["id"])
+    wait_until(lambda: any(matches(m, offer["fields"]) for m in members(lu)), HEARD, "arrival")
+    check(f.recorded["moving"] not in [m["id"] for m in members(fr)], "the member is in both")
+    applicant, = lu.json("members", "applications")
+    lu.ctl("members", "applications", "approve", applicant["id"])
+    wait_until(lambda: not f.hq.json("members", "applications"), MENDED, "HQ sees the approval")
+
+
+def restore_backup(f):
+    fr = f.nodes["fr"]
+    fr.stop()
+    os.rename(fr.dir, fr.dir + "-lost")
+    f.daemon("restore", os.path.join(f.dir, "fr.backup"), "--dir", fr.dir,
+             "--identity", os.path.join(f.dir, "backup.key"))
+    fr.start()
+    f.hurry_until(lambda: fr.status()["node"]["state"] == "ok", HEARD, "fr is back")
+
+
+def test_0090720():
+    same_answers_and_undo("0090720", finish_work, begins="2027-03-15 00:15")
+
+
+def test_the_backup_of_0090720():
+    if not WIDE:
+        not_applicable("the stores need a machine with 64-bit addresses")
+        return
+    with History("0090720", begins="2027-03-15 00:15") as f:
+        restore_backup(f)
+        check_answers(f, [(code, words, old) for code, words, old in f.recorded["answers"]
+                          if (code == "fr" and words[0] != "log") or words == ["members", "list"]])
+        f.agree()
+        f.verify_all()
+
+
 if __name__ == "__main__":
     if not own_network():
         skip_all("this system does not allow creating a network namespace")
-    main(test_4e92554, test_e81728c)
+    main(test_4e92554, test_e81728c, test_0090720, test_the_backup_of_0090720)
