@@ -14,10 +14,13 @@
 #include <time.h>
 #include <unistd.h>
 
-#define NAME_FORMAT "%Y-%m-%dT%H%M%S.backup"
-#define FORMER_FORMAT "%Y-%m-%d.backup"
+#define TIME_FORMAT "%Y-%m-%dT%H%M%S.backup"
+#define DAY_FORMAT "%Y-%m-%d.backup"
+#define FORMAT_OF(naming) ((naming) == BY_TIME ? TIME_FORMAT : DAY_FORMAT)
 #define STAMP_SIZE 32
 #define AHEAD_MAX_S 60 /* several backups in one second take the names of the next seconds */
+
+enum naming { BY_TIME, BY_DAY };
 
 void backup_series_name(struct backup_series *series, const char *code,
                         const uint8_t federation[HASH_SIZE])
@@ -26,31 +29,37 @@ void backup_series_name(struct backup_series *series, const char *code,
                    federation[0], federation[1], federation[2], federation[3]);
 }
 
-bool backup_series_path(const struct backup_series *series, char out[BACKUP_PATH_SIZE])
+static bool path_of(const struct backup_series *series, enum naming naming, uint64_t time_s,
+                    char out[BACKUP_PATH_SIZE])
 {
-    const time_t time = (time_t)series->time_s;
+    const time_t time = (time_t)time_s;
     char stamp[STAMP_SIZE];
     struct tm utc;
 
     return gmtime_r(&time, &utc) != NULL &&
-           strftime(stamp, sizeof stamp, NAME_FORMAT, &utc) != 0 &&
+           strftime(stamp, sizeof stamp, FORMAT_OF(naming), &utc) != 0 &&
            snprintf(out, BACKUP_PATH_SIZE, "%s/%s%s", series->directory, series->prefix,
                     stamp) < BACKUP_PATH_SIZE;
 }
 
+bool backup_series_path(const struct backup_series *series, char out[BACKUP_PATH_SIZE])
+{
+    return path_of(series, BY_TIME, series->time_s, out);
+}
+
 /* Return false unless the daemon would write exactly this name. */
-static bool time_of(const struct backup_series *series, const char *name, uint64_t *out_time_s)
+static bool time_of(const struct backup_series *series, enum naming naming, const char *name,
+                    uint64_t *out_time_s)
 {
     const size_t start = strlen(series->prefix);
-    const bool timed = strchr(name, 'T') != NULL;
     char stamp[STAMP_SIZE];
     struct tm utc = { 0 };
 
     if (strncmp(name, series->prefix, start) != 0 ||
-        strptime(name + start, timed ? NAME_FORMAT : FORMER_FORMAT, &utc) == NULL)
+        strptime(name + start, FORMAT_OF(naming), &utc) == NULL)
         return false;
     *out_time_s = (uint64_t)timegm(&utc);
-    return strftime(stamp, sizeof stamp, timed ? NAME_FORMAT : FORMER_FORMAT, &utc) != 0 &&
+    return strftime(stamp, sizeof stamp, FORMAT_OF(naming), &utc) != 0 &&
            strcmp(stamp, name + start) == 0;
 }
 
@@ -60,7 +69,8 @@ bool backup_series_has(const struct backup_series *series, const char *path,
     const size_t size = strlen(series->directory);
 
     return strncmp(path, series->directory, size) == 0 && path[size] == '/' &&
-           time_of(series, path + size + 1, out_time_s);
+           (time_of(series, BY_TIME, path + size + 1, out_time_s) ||
+            time_of(series, BY_DAY, path + size + 1, out_time_s));
 }
 
 /* Find the newest file before a time.  Return its time, or 0 if there is none. */
@@ -71,10 +81,59 @@ static uint64_t find_before(const struct backup_series *series, DIR *directory, 
 
     rewinddir(directory);
     while ((entry = readdir(directory)) != NULL)
-        if (time_of(series, entry->d_name, &time_s) && time_s < end_s && time_s > found_s)
+        if (time_of(series, BY_TIME, entry->d_name, &time_s) && time_s < end_s &&
+            time_s > found_s)
             found_s = time_s;
     return found_s;
 }
+
+/* --- the names of the days ---------------------------------------------------------------- */
+
+/* A file that has only its day's name is from a version before 1.5.0, or has lost its other
+ * name.  Give it the time of midnight, so that it is rotated instead of replaced. */
+static void adopt_day_files(const struct backup_series *series, DIR *directory)
+{
+    char day[BACKUP_PATH_SIZE], timed[BACKUP_PATH_SIZE];
+    const struct dirent *entry;
+    struct stat file;
+    uint64_t time_s;
+
+    rewinddir(directory);
+    while ((entry = readdir(directory)) != NULL)
+        if (time_of(series, BY_DAY, entry->d_name, &time_s) &&
+            path_of(series, BY_DAY, time_s, day) && lstat(day, &file) == 0 &&
+            file.st_nlink == 1 && path_of(series, BY_TIME, time_s, timed))
+            (void)!backup_give_name(day, timed);
+}
+
+static bool is_same_file(const char *path, const char *other)
+{
+    struct stat one, two;
+
+    return lstat(path, &one) == 0 && lstat(other, &two) == 0 && one.st_ino == two.st_ino;
+}
+
+/* Give each day's name to its newest file, by way of the unused name `spare`.  This is a hard
+ * link, because tar and rsync would save a symbolic one without the data.  Return false if such
+ * a name may still hold another file. */
+static bool link_days(const struct backup_series *series, DIR *directory, const char *spare)
+{
+    char day[BACKUP_PATH_SIZE], timed[BACKUP_PATH_SIZE];
+    bool complete = true;
+
+    for (uint64_t time_s = find_before(series, directory, UINT64_MAX); time_s != 0;
+         time_s = find_before(series, directory, time_s - time_s % DATE_SECONDS)) {
+        if (!path_of(series, BY_TIME, time_s, timed) || !path_of(series, BY_DAY, time_s, day) ||
+            is_same_file(timed, day))
+            continue;
+        if (link(timed, spare) != 0 || rename(spare, day) != 0)
+            complete &= unlink(day) == 0 || errno == ENOENT;
+        (void)unlink(spare);
+    }
+    return complete;
+}
+
+/* --- rotation ----------------------------------------------------------------------------- */
 
 /* Keep the newest files between two times, and the first file of each of their last days. */
 static void keep_between(struct backup_series *series, DIR *directory, uint64_t start_s,
@@ -94,12 +153,22 @@ static void keep_between(struct backup_series *series, DIR *directory, uint64_t 
     }
 }
 
-static bool is_kept(const struct backup_series *series, uint64_t time_s)
+/* Check whether a file stays that was made in the period which begins at that time. */
+static bool is_kept(const struct backup_series *series, uint64_t time_s, uint64_t period_s)
 {
     for (size_t i = 0; i < series->kept_count; i++)
-        if (series->kept_s[i] == time_s)
+        if (series->kept_s[i] / period_s == time_s / period_s)
             return true;
-    return time_s == series->time_s;
+    return series->time_s / period_s == time_s / period_s;
+}
+
+static bool must_go(const struct backup_series *series, const char *name)
+{
+    uint64_t time_s;
+
+    if (time_of(series, BY_TIME, name, &time_s))
+        return !is_kept(series, time_s, 1);
+    return time_of(series, BY_DAY, name, &time_s) && !is_kept(series, time_s, DATE_SECONDS);
 }
 
 /* Files from the future count separately, because their date or today's is wrong.  Return
@@ -108,7 +177,7 @@ static bool rotate(struct backup_series *series, DIR *directory, size_t newest,
                    uint64_t outdated_s)
 {
     const struct dirent *entry;
-    uint64_t time_s = series->time_s;
+    const uint64_t time_s = series->time_s;
     bool complete = true;
 
     series->kept_count = 0;
@@ -117,8 +186,7 @@ static bool rotate(struct backup_series *series, DIR *directory, size_t newest,
                  newest);
     rewinddir(directory);
     while ((entry = readdir(directory)) != NULL)
-        if (time_of(series, entry->d_name, &time_s) && !is_kept(series, time_s) &&
-            unlinkat(dirfd(directory), entry->d_name, 0) != 0)
+        if (must_go(series, entry->d_name) && unlinkat(dirfd(directory), entry->d_name, 0) != 0)
             complete = false;
     return complete;
 }
@@ -135,6 +203,7 @@ enum status backup_series_write(struct backup_series *series, struct store *stor
     if ((series->creates_directory && mkdir(series->directory, 0700) != 0 && errno != EEXIST) ||
         (directory = opendir(series->directory)) == NULL)
         return status_of_errno(errno);
+    adopt_day_files(series, directory);
     const uint64_t last_s = find_before(series, directory, series->time_s + AHEAD_MAX_S);
 
     series->was_empty = last_s == 0;
@@ -144,6 +213,7 @@ enum status backup_series_write(struct backup_series *series, struct store *stor
     (void)unlink(fresh);
     if (place_free_bytes(series->directory) < series->room_bytes)
         (void)rotate(series, directory, 1, 0);
+    (void)link_days(series, directory, fresh);
     if (!backup_series_path(series, path))
         status = TOO_LARGE;
     else if (place_free_bytes(series->directory) >= series->room_bytes &&
@@ -152,6 +222,7 @@ enum status backup_series_write(struct backup_series *series, struct store *stor
              (status = file_sync_parent(path)) == OK && series->newest != 0)
         series->rotated = rotate(series, directory, series->newest, series->outdated_s);
     (void)unlink(fresh);
+    series->rotated &= link_days(series, directory, fresh);
     (void)closedir(directory);
     return status;
 }
@@ -161,5 +232,5 @@ bool backup_series_dropped(const struct backup_series *series, const char *path)
     uint64_t time_s;
 
     return series->rotated && backup_series_has(series, path, &time_s) &&
-           !is_kept(series, time_s);
+           !is_kept(series, time_s, 1);
 }

@@ -277,14 +277,14 @@ def test_backups_without_a_file_name():
         def back_up():
             path = hq.json("backup")["file"]
             check(os.path.dirname(path) == folder and hq.ask("backup.place")["file"] == path, path)
-            return sorted(x[22:27] for x in os.listdir(folder) if x.startswith("auto-"))
+            return sorted(x[22:27] for x in os.listdir(folder) if "T" in x)
 
         def reported():
             remains = hq.ask("members.erase", id=member)["remains"]
             return [x["text"] for x in remains if x["kind"] == "backup"]
 
         check([len(back_up()) for _ in range(3)] == [1, 2, 3], "a backup has replaced another")
-        first = os.path.join(folder, min(os.listdir(folder)))
+        first = os.path.join(folder, min(x for x in os.listdir(folder) if "T" in x))
         os.rename(first, first[:-14] + ".backup")  # as older versions name it
         check(os.stat(folder).st_mode & 0o777 == 0o700, "the folder is private")
         named = os.path.join(folder, "hq-2031-06-02.backup")
@@ -298,7 +298,7 @@ def test_backups_without_a_file_name():
 
         check(len(reported()) == 5, "an erasure lists the files that exist: %s" % reported())
         wait_until(lambda: hq.ask("members.erase", id=member)["done"], MENDED, "the erasure")
-        check(automatic(hq) and len(os.listdir(folder)) == 3 and os.path.exists(named),
+        check(automatic(hq) and len(os.listdir(folder)) == 4 and os.path.exists(named),
               os.listdir(folder))
         wait_until(lambda: len(reported()) == 2, MENDED, "only the named backups are listed")
 
