@@ -25,6 +25,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
+#include "proto/members/typed_records.h"
 
 #include <endian.h>
 #include <sodium.h>
@@ -215,9 +216,9 @@ bool write_held_by_current(struct node *node, const uint8_t id[ID_SIZE])
 }
 
 /* R23.1: part of the limit is reserved for tallies, offices and transfers. */
-static uint64_t less_reserve(uint64_t limit, uint64_t reserve)
+static uint64_t reserve_of(uint64_t limit, uint64_t most)
 {
-    return limit - (limit / 10 < reserve ? limit / 10 : reserve);
+    return limit / 10 < most ? limit / 10 : most;
 }
 
 static struct write_usage usage_of(const struct digest_sum sums[TIERS_PUBLISHED])
@@ -247,31 +248,55 @@ static uint64_t room_below(uint64_t limit, uint64_t reserve, uint64_t used)
 {
     if (limit == 0)
         return INT64_MAX;
-    return used < less_reserve(limit, reserve) ? less_reserve(limit, reserve) - used : 0;
+    return used < limit - reserve ? limit - reserve - used : 0;
 }
 
-static struct write_usage room_of(const struct node *node, const struct write_usage *usage,
+static bool has_settings(struct node *node, enum record_type type)
+{
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    struct store_txn *txn = turn_read(node);
+    uint8_t id[ID_SIZE] = { 0 };
+    struct store_row row;
+
+    typed_records_mark_id(type, id);
+    return txn != NULL && generation != 0 && store_get_row(txn, generation, id, &row) == OK &&
+           !value_is_removal(row.value[TIER_FEDERATION]);
+}
+
+/* R23.1: the settings take their places from the reserve, as long as a tally still fits. */
+static uint64_t reserved_records(struct node *node, uint64_t limit)
+{
+    uint64_t reserve = reserve_of(limit, RESERVED_RECORDS);
+
+    reserve -= reserve > 1 && has_settings(node, RECORD_LOCAL_SETTINGS);
+    reserve -= reserve > 1 && has_settings(node, RECORD_SETTINGS);
+    return reserve;
+}
+
+static struct write_usage room_of(struct node *node, const struct write_usage *usage,
                                   bool new_member)
 {
     const struct roster_node *place = roster_find(node, node->self->code);
+    const uint64_t records = place == NULL ? 0 : place->entry.records_max;
+    const uint64_t bytes = place == NULL ? 0 : place->entry.bytes_max;
     struct write_usage room;
 
-    room.records = room_below(place == NULL ? 0 : place->entry.records_max,
-                              new_member ? RESERVED_RECORDS : 0, usage->records);
+    room.records =
+        room_below(records, new_member ? reserved_records(node, records) : 0, usage->records);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
-        room.bytes[tier] = room_below(place == NULL ? 0 : place->entry.bytes_max,
-                                      new_member ? RESERVED_BYTES : 0, usage->bytes[tier]);
+        room.bytes[tier] = room_below(bytes, new_member ? reserve_of(bytes, RESERVED_BYTES) : 0,
+                                      usage->bytes[tier]);
     return room;
 }
 
-struct write_usage write_room(const struct node *node, const struct write_usage *usage)
+struct write_usage write_room(struct node *node, const struct write_usage *usage)
 {
     return room_of(node, usage, true);
 }
 
 /* Add the record in the scratch area to `usage`.  Return false if it does not fit.
  * R13.7: all nodes would pause a feed that is larger than the roster allows. */
-static bool take_room(const struct node *node, bool new_member, struct write_usage *usage)
+static bool take_room(struct node *node, bool new_member, struct write_usage *usage)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
     const struct write_usage room = room_of(node, usage, new_member);
@@ -295,7 +320,7 @@ static bool take_room(const struct node *node, bool new_member, struct write_usa
     return true;
 }
 
-bool write_is_over_quota(const struct node *node, bool new_member, struct write_usage *trials)
+bool write_is_over_quota(struct node *node, bool new_member, struct write_usage *trials)
 {
     struct write_usage real = usage_of(node->batch->sum);
 

@@ -84,7 +84,7 @@ enum status write_admitted(struct node *node, const struct write_op *op, const c
 void write_make_id(struct node *node, uint8_t out_id[ID_SIZE]);
 /* Check whether the record in the scratch area exceeds the feed's limits.  `trials` is the size
  * that earlier trials have reached, or NULL for the feed's real size. */
-bool write_is_over_quota(const struct node *node, bool new_member, struct write_usage *trials);
+bool write_is_over_quota(struct node *node, bool new_member, struct write_usage *trials);
 /* Write a roster entry as a change.  Only HQ may call this. */
 enum status write_roster(struct node *node, const struct roster_entry *entry) MUST_CHECK;
 /* Write a roster entry, sign it at once and put it into effect for the rest of the turn. */
@@ -109,7 +109,7 @@ enum status write_put(struct node *node, struct change *change) MUST_CHECK;
 /* Get the size of the feed, including this turn's changes. */
 enum status write_usage(struct node *node, struct write_usage *out_usage) MUST_CHECK;
 /* Return how much a feed of this size may grow before a new member is refused. */
-struct write_usage write_room(const struct node *node, const struct write_usage *usage);
+struct write_usage write_room(struct node *node, const struct write_usage *usage);
 /* Return true if `id` belongs to a member of another chapter. */
 bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE]);
 /* Return true if `id` belongs to a member of another chapter that is not revoked. */
