@@ -114,13 +114,13 @@ def check_source(node):
         check(codes(runs(node, status=4, rejected=1)) == ["unknown-class"], "the others go on")
 
 
-def check_consent_copy(node):
-    give(node, listed("Newsletter", "yes", "no", "yes"))
+def check_consent_copy(node, page):
+    page.send_list(listed("Newsletter", "yes", "no", "yes").encode(), apply=True)
     check((stored(node, "mail"), stored(node, "Newsletter")) == ([None, "no", None], [None] * 3),
           "one column becomes one field")
     error = node.ctl("members", "edit", stored(node, "id")[0], "Newsletter=no")[2]
     check("set mail=no" in error, error)
-    give(node, listed("Newsletter", "yes", "no", "no"))
+    page.send_list(listed("Newsletter", "yes", "no", "no").encode(), apply=True)
     check(stored(node, "Newsletter") == ["yes", "no", "no"], "a field in use stays current")
 
 
@@ -155,7 +155,7 @@ def test_classes():
         check_export(f.hq, page)
         check_terminal(f.hq)
         check_source(f.hq)
-        check_consent_copy(f.hq)
+        check_consent_copy(f.hq, page)
 
 
 def test_a_source_does_not_wait_for_classes():

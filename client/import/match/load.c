@@ -136,7 +136,9 @@ static void drop_copies(struct import_columns *columns, const struct values *val
             (holds == HOLDS_OWN &&
              map_find(reading->map, columns_cell(reading->header, at), &holds)))
             continue;
-        if (holds == HOLDS_OPT_IN || holds == HOLDS_OPT_OUT ||
+        /* The program that sends a list may read a consent's copy, which can be a date. */
+        if (((holds == HOLDS_OPT_IN || holds == HOLDS_OPT_OUT) &&
+             !reading->questions->unattended) ||
             (at == reading->class_at && !class_column_skips_unknown(reading)) ||
             at == reading->chapters_at)
             column->role = COLUMN_COPY;
