@@ -10,6 +10,8 @@
 #include "client/base/spool.h"
 
 #define NOTICE_TEXT_SIZE 1024 /* a longer text is truncated */
+/* This notice is only for programs.  People get the question "empty-cells", or the preview. */
+#define NOTICE_STATUS_EMPTY "status-empty"
 
 /* A zeroed struct is empty. */
 struct notices {

@@ -77,6 +77,7 @@ void import_print_notices(struct import_print *print, struct import *import)
 
     while (notices_next(&import->notices, &print->noticed, &notice) == OK) {
         if (is_in_preview(print, import, notice.code) ||
+            strcmp(notice.code, NOTICE_STATUS_EMPTY) == 0 ||
             (count_notice(print, notice.code) > NOTICES_MAX && !print->verbose))
             continue;
         progress_hide(&import->progress);

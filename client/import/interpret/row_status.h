@@ -19,7 +19,8 @@ struct status_columns {
     struct payments payments;
     size_t empty_at;         /* whose empty cells to ask about, or COLUMN_NONE */
     struct meaning of_empty; /* the answer */
-    bool needs_date;         /* a status alone does not settle a row */
+    bool blank_noted;
+    bool needs_date; /* a status alone does not settle a row */
     /* The fields that the rows can set. */
     bool sets_mail;
     bool sets_status;
