@@ -20,6 +20,7 @@ struct node;
 struct endings_found {
     uint64_t due;             /* active members who must be erased */
     uint64_t changes;         /* members whose changes wait after an upgrade (refresh.h) */
+    uint64_t inactive_at_hq;  /* those of them who are active only here */
     uint64_t erased_at_hq;    /* the chapter's own members with the field "hq_erased" */
     uint8_t example[ID_SIZE]; /* one of those */
 };

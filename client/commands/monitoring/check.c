@@ -10,6 +10,7 @@
 
 #include "client/base/time.h"
 #include "client/commands/command.h"
+#include "client/output/aliases.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -369,6 +370,7 @@ static void ask(struct check *check)
 
     if (session_open(&check->options, &session) == OK)
         code = session_request(session, "status", args, &status);
+    aliases_drop(status);
     if (code == EXIT_OK)
         look(check, status);
     else if (code == EXIT_UNREACHABLE)

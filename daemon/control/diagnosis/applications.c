@@ -86,6 +86,16 @@ static uint64_t count_in_review(struct node *node)
     return count;
 }
 
+/* Once the changes are confirmed, a member who is not active at HQ is not active here. */
+static void add_inactive_at_hq(uint64_t count, struct listing *notices)
+{
+    if (count != 0)
+        alarm_add(notices,
+                  ALIAS("inactive-at-hq", "links-waiting", .count = count, .mild = true),
+                  "chapterctl members lapse --dry-run",
+                  "some active members have no vote, because their record at HQ is not active");
+}
+
 void applications_add_notices(struct node *node, struct listing *notices)
 {
     struct finding finding = { .cause = CAUSE_NONE };
@@ -93,6 +103,7 @@ void applications_add_notices(struct node *node, struct listing *notices)
     uint64_t count = find_older(node, &finding, &names);
 
     add_without_dues(node, notices);
+    add_inactive_at_hq(node->endings->found.inactive_at_hq, notices);
     if (count != 0) {
         alarm_add(notices, ALARM("applicants-need-upgrade", .count = count, .name = names.text),
                   finding.remedy, "%s", finding.text);
