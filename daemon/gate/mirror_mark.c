@@ -15,17 +15,39 @@
 
 enum { NAME_UNDECIDED, NAME_NEW, NAME_OLD }; /* stored in META_MIRROR_MARK */
 
+/* What the members have under the old name. */
+enum old_values { OLD_NONE, OLD_LIKE_MARKS, OLD_CUSTOM };
+
+static enum status find_old_values(struct node *node, enum old_values *out_found)
+{
+    CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(node, TIERS_BOTH);
+    struct slice values[TIERS_ALL];
+
+    *out_found = OLD_NONE;
+    while (member_scan_next(&scan) &&
+           (scan.status = store_get_values(&node->turn->txn, &scan.row, values)) == OK) {
+        const struct slice text = history_text(values, MIRRORED_OLD_FIELD);
+
+        if (text.size == 0)
+            continue;
+        if (!slice_is_text(text, MIRRORED_YES) && !slice_is_text(text, MIRRORED_NO_MAIL)) {
+            *out_found = OLD_CUSTOM;
+            return OK;
+        }
+        *out_found = OLD_LIKE_MARKS;
+    }
+    return member_scan_result(&scan);
+}
+
 /* The values are a user's if a mirror could not have written all of them.  In doubt, the new
  * name is the safe one, because the next list marks its members again. */
 static enum status choose_name(struct node *node, uint64_t *out_name)
 {
-    CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(node, TIERS_BOTH);
     struct store_txn *txn = &node->turn->txn;
-    struct slice values[TIERS_ALL];
     uint64_t boot = 0;
     uint64_t census_boot = 0;
     uint64_t imports = 0;
-    bool has_marks = false;
+    enum old_values found;
     enum status status;
 
     *out_name = NAME_NEW;
@@ -36,17 +58,9 @@ static enum status choose_name(struct node *node, uint64_t *out_name)
     /* The counts of starts differ in a store from before version 0.5.0. */
     if (imports == 0 || census_boot != boot)
         return OK;
-    while (member_scan_next(&scan) &&
-           (scan.status = store_get_values(txn, &scan.row, values)) == OK) {
-        const struct slice text = history_text(values, MIRRORED_OLD_FIELD);
-
-        if (text.size != 0 && !slice_is_text(text, MIRRORED_YES) &&
-            !slice_is_text(text, MIRRORED_NO_MAIL))
-            return OK;
-        has_marks |= text.size != 0;
-    }
-    *out_name = has_marks ? NAME_OLD : NAME_NEW;
-    return member_scan_result(&scan);
+    status = find_old_values(node, &found);
+    *out_name = found == OLD_LIKE_MARKS ? NAME_OLD : NAME_NEW;
+    return status;
 }
 
 static enum status store_name(struct node *node, uint64_t name)
@@ -83,6 +97,35 @@ const char *mirror_mark_field(const struct node *node)
     return mirrored_field(node->self->has_old_marks);
 }
 
+bool mirror_mark_has_alias(struct node *node)
+{
+    struct self *self = node->self;
+    enum old_values found;
+
+    if (self->mark_alias == MARK_ALIAS_UNCHECKED && !self->has_old_marks &&
+        turn_read(node) != NULL && find_old_values(node, &found) == OK)
+        self->mark_alias = found == OLD_NONE ? MARK_ALIAS_FREE : MARK_ALIAS_TAKEN;
+    return self->mark_alias == MARK_ALIAS_FREE;
+}
+
+/* A member who is sent back as shown has both names.  Any other new value is a user's, but the
+ * write may still be refused or be a trial. */
+static void drop_alias(struct node *node, const struct write_op *op)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+    const struct field_edit alias = fields_edit(scratch, MIRRORED_OLD_FIELD);
+    struct slice sent;
+
+    if (alias.text.size == 0 || alias.old.size != 0)
+        return;
+    if (fields_edit(scratch, MIRRORED_FIELD).old.size != 0 &&
+        mp_map_get_text(op->fields, MIRRORED_FIELD, &sent) && slice_equal(alias.text, sent) &&
+        mirror_mark_has_alias(node))
+        fields_revert(scratch, MIRRORED_OLD_FIELD);
+    else if (node->self->mark_alias == MARK_ALIAS_FREE)
+        node->self->mark_alias = MARK_ALIAS_UNCHECKED;
+}
+
 bool mirror_mark_refuses_mail(struct node *node)
 {
     return slice_is_text(fields_edit(&node->batch->scratch, mirror_mark_field(node)).old,
@@ -101,6 +144,7 @@ bool mirror_mark_apply(struct node *node, const struct write_op *op,
     const struct field_edit mark = fields_edit(scratch, field);
 
     _Static_assert(sizeof yes == 3 + 2 && sizeof no_mail == 0x11 + 2, "MessagePack sizes");
+    drop_alias(node, op);
     if (policy->facts == FACTS_RESTORED ||
         (policy->facts != FACTS_MIRRORED && mark.text.size == 0))
         return true;

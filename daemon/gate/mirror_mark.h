@@ -2,7 +2,8 @@
 /* mirror_mark.h - Mark the members whom a mirrored list has had (proto/members/mirrored.h).
  *
  * A node that already has marks under the old name keeps that name, because its history and its
- * programs refer to it.  On every other node, "mirrored" is a custom field. */
+ * programs refer to it.  On every other node, "mirrored" is a custom field.  While no member
+ * has that field, programs are shown the mark under this alias too. */
 #ifndef CHAPTERD_GATE_MIRROR_MARK_H
 #define CHAPTERD_GATE_MIRROR_MARK_H
 
@@ -11,6 +12,8 @@
 /* Load the name, or choose it at the first start.  Call this before census_upgrade(). */
 enum status mirror_mark_load(struct node *node) MUST_CHECK;
 const char *mirror_mark_field(const struct node *node);
+/* Check whether the old name is free to be an alias.  The first call reads every member. */
+bool mirror_mark_has_alias(struct node *node);
 /* Check whether only the list had unsubscribed the member in the scratch area. */
 bool mirror_mark_refuses_mail(struct node *node);
 /* Update that member's mark.  Return false after a refusal. */

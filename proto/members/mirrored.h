@@ -11,6 +11,8 @@
 #define MIRRORED_FIELD FIELD_INTERNAL_PREFIX "mirrored"
 /* The name on a node that has marks from a version before 1.1.0. */
 #define MIRRORED_OLD_FIELD "mirrored"
+/* A reply has this key if its members have the old name only as an alias for programs. */
+#define MIRRORED_ALIAS_KEY "mirror_alias"
 /* The member has been in the list, and is removed when the list no longer has them. */
 #define MIRRORED_YES "yes"
 /* The same, and only the list has set mail=no, so the list can also take that back. */

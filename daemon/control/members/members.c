@@ -10,6 +10,7 @@
 #include "daemon/records/today.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
+#include "proto/members/mirrored.h"
 
 #include <string.h>
 
@@ -190,7 +191,8 @@ enum status control_members_get(struct request *request, struct mp_writer *write
     if (record_view_link_note(&view) != LINK_NOTE_NONE)
         mp_write_key_text(writer, "link_note", link_note_name(record_view_link_note(&view)));
     mp_write_text(writer, "member");
-    record_view_write_member(&view, writer);
+    if (record_view_write_aliased(&view, writer))
+        mp_write_key_bool(writer, MIRRORED_ALIAS_KEY, true);
     if (view.feed->replica.revoked)
         mp_write_key_bool(writer, "revoked", true);
     value_write_key_date(writer, "today", today_by_clock());

@@ -3,6 +3,7 @@
 #include "daemon/control/members/record.h"
 #include "daemon/control/values.h"
 #include "daemon/gate/link_facts.h"
+#include "daemon/gate/mirror_mark.h"
 #include "daemon/gate/origin.h"
 #include "daemon/own/history.h"
 #include "daemon/turn/feeds.h"
@@ -108,12 +109,12 @@ void record_view_version(const struct record_view *view, char out[RECORD_VERSION
 
 /* --- gathering ---------------------------------------------------------------------------- */
 
-static bool has_field(const struct record_view *view, struct slice name)
+static const struct field_view *find_field(const struct record_view *view, struct slice name)
 {
     for (size_t i = 0; i < view->field_count; i++)
         if (slice_equal(view->fields[i].name, name))
-            return true;
-    return false;
+            return &view->fields[i];
+    return NULL;
 }
 
 static void push(struct record_view *view, const char *name, struct slice raw)
@@ -134,7 +135,7 @@ static void gather_value(struct record_view *view, struct slice value, bool with
 
     while (mp_fields_next(&field))
         if (!is_said_apart(field.name) && (with_hidden || !layers_is_hidden(field.name)) &&
-            !has_field(view, field.name))
+            find_field(view, field.name) == NULL)
             view->fields[view->field_count++] = (struct field_view){ field.name, field.raw };
 }
 
@@ -214,6 +215,21 @@ void record_view_write_member(struct record_view *view, struct mp_writer *writer
     record_view_gather(view);
     gather_said(view);
     write_fields(view, writer);
+}
+
+bool record_view_write_aliased(struct record_view *view, struct mp_writer *writer)
+{
+    record_view_gather(view);
+    const struct field_view *mark = find_field(view, slice_of_text(MIRRORED_FIELD));
+    const bool is_aliased = mark != NULL && view->feed->replica.own &&
+                            find_field(view, slice_of_text(MIRRORED_OLD_FIELD)) == NULL &&
+                            mirror_mark_has_alias(view->node);
+
+    if (is_aliased)
+        push(view, MIRRORED_OLD_FIELD, mark->raw);
+    gather_said(view);
+    write_fields(view, writer);
+    return is_aliased;
 }
 
 static void write_with_origin(struct record_view *view, struct mp_writer *writer)
