@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Upgrade a federation with linked members from the last release, one node at a time."""
+"""Upgrade a federation with linked members from version 1.0.0, one node at a time."""
 
 from api import equal
 from applications_test import answer_review, catch_up, edit
 from applying import approve, becomes, linked, members, sign_up
 from federation import BIN, MENDED, Federation, main, wait_until
-from former import former_programs
+from former import OLDEST, former_programs
+from old_names_test import aliases
 
 BOOKKEEPING = {"seq", "updated", "hq_version", "hq_id", "hq_link"}
 
@@ -27,7 +28,7 @@ def waiting(chapter):
 
 
 def play(order):
-    if not (former := former_programs()):
+    if not (former := former_programs(OLDEST)):
         return
     with Federation().using(former) as f:
         hq, de = f.hq, f.join("de")
@@ -64,12 +65,14 @@ def play(order):
         linked(de, at_hq["Reviewed"], hq_link="home")
         equal(de.ask("review.list")["reviews"], [])
         equal([a["code"] for a in de.status()["alarms"]], ["links-waiting"])
+        equal(aliases(de, "notices"), {"inactive-at-hq": ("links-waiting", 2)})
         equal(rows(de), before)
 
         de.ctl("members", "lapse", "--confirm")
         for name in "Matched", "Unlinked":
             linked(de, at_hq[name], status="lapsed", hq_link="extra")
         becomes(de, here["Corrected"], language="en")
+        equal(aliases(de, "notices"), {})
         # HQ's former values are not taken for the chapter's, and the chapter's are still there.
         for name in here:
             edit(hq, at_hq[name], "status=active", "language=", "expires=")

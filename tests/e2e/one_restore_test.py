@@ -7,7 +7,7 @@ from api import Api, api_of, new_token
 from applying import approve, becomes, linked, sign_up
 from dated import Dated
 from federation import BIN, MENDED, check, main
-from former import former_programs
+from former import OLDEST, former_programs
 from restores import alarm, go_back, recover, save, settings
 
 
@@ -231,7 +231,7 @@ def test_applications_that_no_version_confirms():
 
 
 def test_settings_of_a_former_version_wait_for_the_operator():
-    if not (former := former_programs()):
+    if not (former := former_programs(OLDEST)):
         return
     with Dated() as f:
         f.bin = former
@@ -252,14 +252,16 @@ def test_settings_of_a_former_version_wait_for_the_operator():
         check(shared["status"] == "active" and not {"email", "language"} & set(shared), shared)
         check("not shared until" in fr.ctl("import", write_list(f, ("Omar Noel", "2033-01-31")))[2],
               "an import does not say so")
+        check(alarm(fr, "sharing-restored")["alias_of"] == "sharing-limited", "the old code")
         fr.ctl("members", "year", "grace_days=60")
         fr.ctl("tiers", "set", "email=chapter")
         check(alarm(fr, "sharing-limited") is None, "the alarm stays")
+        check(alarm(fr, "sharing-restored") is None, "its old code stays")
         until(f, lambda: "language" in f.hq.json("members", "show", ida), "new values are shared")
 
 
 def test_an_unsubscription_from_before_the_chapters_upgrade():
-    if not (former := former_programs()):
+    if not (former := former_programs(OLDEST)):
         return
     with Dated() as f:
         f.bin = former

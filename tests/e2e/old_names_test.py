@@ -1,0 +1,166 @@
+# SPDX-License-Identifier: MPL-2.0
+"""A program for version 1.0.0 finds its names beside today's, and people see nothing twice."""
+
+import json
+import pathlib
+
+from api import Api, api_of, equal, new_token
+from applying import linked, sign_up
+from dated import Dated
+from erase_reach_test import when_done
+from federation import MENDED, Federation, check, main, wait_until
+from import_classes_test import codes, give, listed, stored
+from mirror_test import mirror, named, roster
+from page_server import page_of
+from restores import go_back, recover, save
+
+
+def names_by_day(folder):
+    """Return the time in the other name of each file that has only a date in its name."""
+    times = {path.stat().st_ino: path.stem[-6:-2] for path in folder.glob("auto-*T*.backup")}
+    return {path.stem[-5:]: times.get(path.lstat().st_ino)
+            for path in folder.glob("auto-*-??.backup")}
+
+
+def test_the_newest_backup_of_a_day():
+    with Dated(begins="2031-06-01 06:00") as f:
+        fr = f.join("fr")
+        folder = pathlib.Path(fr.dir, "backups")
+        member = fr.add(name="Quirin Vogel")["id"]
+
+        def back_up(moment):
+            f.pass_to("2031-06-%s:30" % moment)
+            return pathlib.Path(fr.json("backup")["file"])
+
+        # A version before 1.5.0 has left this file.  It is the first of its day, so it stays.
+        first = back_up("01 08:00")
+        old = first.read_bytes()
+        first.unlink()
+        back_up("01 09:00")
+        equal(names_by_day(folder), {"06-01": "0900"})
+        equal([path.read_bytes() == old for path in folder.glob("*T000000.backup")], [True])
+
+        for moment in "02 08:00", "02 09:00", "02 10:00":
+            back_up(moment)
+        equal(names_by_day(folder), {"06-01": "0000", "06-02": "1000"})
+        for moment in "03 08:00", "04 08:00":
+            back_up(moment)
+        equal(names_by_day(folder), {"06-02": "1000", "06-03": "0800", "06-04": "0800"})
+
+        when_done(fr, member)
+        back_up("04 12:00")
+        equal(names_by_day(folder), {"06-04": "1200"})
+        equal([b"Quirin" in path.read_bytes() for path in folder.iterdir()], [False, False])
+
+
+def aliases(node, level="alarms"):
+    return {x["code"]: (x["alias_of"], x["values"].get("count"))
+            for x in node.json("status")[level] if "alias_of" in x}
+
+
+def check_shown_once(node, count):
+    text = node.ctl("-v", "status")[1]
+    check(text.count("\n  ! ") == count and "%d alarm" % count in text, text)
+    equal(json.loads(node.ctl("--json", "check", check=False)[1])["perfdata"]["alarms"], count)
+    check('chapterd_alarms{level="warning"} %d\n' % count in node.ctl("metrics")[1], "the metric")
+    with page_of(node) as page:
+        page.enter()
+        shown = json.loads(page.request("POST", "/api/sync", b"{}")[2])["alarms"]
+        equal({x["code"] for x in shown} & aliases(node).keys(), set())
+
+
+def test_the_alarms_of_a_restore():
+    with Dated() as f:
+        hq = f.hq
+        f.join("fr")
+        erased = hq.add(name="Ida Graf", email="ida@example.org")["id"]
+        save(hq)
+        when_done(hq, erased)
+        hq.add(name="Omar Joly", email="omar@example.org")
+        f.agree()
+        go_back(hq)
+        recover(hq)
+        wait_until(lambda: aliases(hq) == {"names-lost": ("fields-lost", 1),
+                                           "erased-again": ("fields-lost", 1),
+                                           "erased-unknown": ("fields-lost", None)},
+                   MENDED, "the old codes")
+        check_shown_once(hq, len(hq.status()["alarms"]) - 3)
+        with api_of(hq) as api:
+            check("names-lost" in codes(api.get("/status"), "alarms"), "the API lacks the code")
+        f.pass_to("2031-06-28 12:00")
+        f.hurry_until(lambda: not aliases(hq), MENDED, "the old codes end with the new one")
+
+
+def test_an_empty_status():
+    with Federation() as f:
+        path = pathlib.Path(f.dir, "list.csv")
+        for cells, count in (("active", "lapsed", "left"), 0), (("lapsed", "", ""), 1):
+            result = give(f.hq, listed("status", *cells), options=())
+            equal(codes(result, "notices").count("status-empty"), count)
+        check("is empty in some rows\n" not in "".join(f.hq.ctl("-v", "import", path)[1:]), "shown")
+        f.hq.ctl("source", "set", path)
+        check("status-empty" in codes(f.hq.json("source", "run", "--dry-run"), "notices"), "source")
+        check("is empty in some rows\n" not in f.hq.ctl("source", "run")[1], "shown by a source")
+
+
+def test_an_unattended_list_keeps_its_consents():
+    with Federation() as f:
+        give(f.hq, listed("Newsletter,Opted out", "yes,", "yes,2026-03-04", "no,"))
+        equal([stored(f.hq, field) for field in ("mail", "Newsletter", "Opted out")],
+              [[None, "no", "no"], ["yes", "yes", "no"], [None, "2026-03-04", None]])
+
+
+def marks(node, api):
+    """Return what each way of reading the members has under the name "mirrored"."""
+    members = node.json("members", "list", "--chapter", node.code)
+    readings = [members, node.json("export"), api.get("/members", chapter=node.code)["members"],
+                [node.json("members", "show", member["id"]) for member in members],
+                [api.get("/members/" + member["id"]) for member in members]]
+    found = [sorted((x["name"], x["mirrored"]) for x in reading if "mirrored" in x)
+             for reading in readings]
+    check(all(one == found[0] for one in found), found)
+    return [value for _, value in found[0]]
+
+
+def test_the_mark_of_a_mirror():
+    with Federation() as f, page_of(fr := f.join("fr")) as page:
+        api = Api(page, new_token(fr, "crm", "write"))
+        rows = roster(3)
+        mirror(fr, rows)
+        linked(fr, sign_up(f.hq, rows[2]["name"], "fr", email=rows[2]["email"]), hq_link="home")
+        by_hand = fr.add(name="Hanne Decker")["id"]
+        equal(marks(fr, api), ["yes"] * 3)
+        for row in rows:
+            path = "/members/" + named(fr, row["name"])["id"]
+            read = api.get(path)
+            equal(api.expect(200, "PATCH", path, read)["member"], read)
+        equal(marks(fr, api), ["yes"] * 3)
+        for text in fr.ctl("export")[1], fr.ctl("members", "show", read["id"])[1]:
+            equal(text.count("mirrored"), 1)
+
+        # Only a value that is really stored takes the name.
+        mirror(fr, [{**row, "mirrored": "weekly"} for row in rows], "--dry-run")
+        equal(marks(fr, api), ["yes"] * 3)
+        fr.ctl("members", "edit", by_hand, "mirrored=yes")
+        equal(marks(fr, api), ["yes"])
+        fr.kill()
+        fr.start()
+        fr.ctl("members", "edit", read["id"], "mirrored=yes")
+        equal(marks(fr, api), ["yes"] * 2)
+        equal(fr.ctl("export")[1].count("mirrored"), 2)
+
+
+def test_the_settings_take_no_members_place():
+    with Dated() as f:
+        fr = f.join("fr", token=f.invite("fr", "--records-max", "30"))
+        fr.ctl("members", "year", "grace_days=7")
+        equal(sum(fr.add(name="M")["ok"] for _ in range(30)), 27)
+        f.agree()
+        f.pass_to("2031-07-01")
+        equal(f.signed("2031-07-01")["members"], 27)
+
+
+if __name__ == "__main__":
+    main(test_the_newest_backup_of_a_day, test_the_alarms_of_a_restore, test_an_empty_status,
+         test_an_unattended_list_keeps_its_consents, test_the_mark_of_a_mirror,
+         test_the_settings_take_no_members_place)
