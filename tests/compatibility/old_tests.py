@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Run a release's own end-to-end tests, unchanged, against today's programs."""
+
+import os
+import re
+import shutil
+import subprocess
+
+from federation import BIN, SLOW
+from skips import EXIT_SKIPPED
+
+ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
+BUILD = os.path.realpath(os.path.join(BIN, ".."))
+# The files tests/e2e/NAME_test.py that are about an interface.  The longest ones start first.
+NAMES = """days import input pg source api_changes undo merge dues dues_linked import_applications
+    mirror backups backup_download backup_key
+    api api_members api_recipes join_form library metrics check doctor
+    commands config classes counts counts_linked lapse year membership removals own_fields
+    export export_programs outputs source_broken source_fetch
+    import_classes import_consent import_header import_identity import_languages import_paid
+    import_preview import_rows import_steps import_unsure dry_run lists questions question_codes
+    rejects repeated_questions review short_list text_files workbook""".split()
+LIBRARY_USERS = ("keep_copy", "use_library")
+API_DESCRIPTION = "client/web/api/openapi.json"
+API_RELEASED = API_DESCRIPTION + ".released"
+TIMEOUT_S = 600
+OUTPUT_MAX = 3000
+
+
+def path_of(tree, name):
+    return os.path.join(tree, "tests", "e2e", name + "_test.py")
+
+
+def names(tree):
+    return [name for name in NAMES if os.path.exists(path_of(tree, name))]
+
+
+def prepare(tree):
+    """Put today's programs where the release's tests expect their own."""
+    build = os.path.join(tree, "build", "release")
+    os.makedirs(os.path.join(build, "bin"))
+    for name in ("libexec", "share"):
+        os.symlink(os.path.join(BUILD, name), os.path.join(build, name))
+    for name in set(os.listdir(BIN)) - set(LIBRARY_USERS):
+        os.symlink(os.path.join(BUILD, "bin", name), os.path.join(build, "bin", name))
+    # The tests take the version from the first file, and allow only the keys in the second one.
+    shutil.move(os.path.join(tree, API_DESCRIPTION), os.path.join(tree, API_RELEASED))
+    for path in ("CMakeLists.txt", API_DESCRIPTION):
+        shutil.copy(os.path.join(ROOT, path), os.path.join(tree, path))
+    compile_library_users(tree, build)
+
+
+def compile_library_users(tree, build):
+    """Build the release's programs that use the library, with today's headers and library."""
+    prefix = os.path.join(build, "prefix")
+    subprocess.run(["cmake", "--install", BUILD, "--prefix", prefix, "--component", "dev"],
+                   check=True, stdout=subprocess.DEVNULL)
+    package, = (os.path.join(folder, name) for folder, _, files in os.walk(prefix)
+                for name in files if name.endswith(".pc"))
+    flags = subprocess.check_output(["pkg-config", "--cflags", "--libs", package], text=True)
+    for name in LIBRARY_USERS:
+        subprocess.run([os.environ.get("CC") or "cc", os.path.join(tree, "tests/e2e", name + ".c"),
+                        "-o", os.path.join(build, "bin", name), *flags.split()], check=True)
+
+
+def run_script(path, *arguments, **variables):
+    """Run one of the release's tests.  Return its output if it fails, and otherwise None."""
+    environment = {name: value for name, value in os.environ.items()
+                   if name not in ("CHAPTERD_BIN", "CHAPTERD_FORMER", "CHAPTERD_TEST_LONG")}
+    try:
+        ran = subprocess.run(
+            ["/usr/bin/python3", path, *arguments], stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace",
+            env={**environment, "LC_ALL": "C.UTF-8", "JOURNAL_STREAM": "", **variables},
+            timeout=TIMEOUT_S * SLOW)
+    except subprocess.TimeoutExpired as expired:
+        return str(expired)
+    # The cases that mix in a still older version skip, because the tree has no history.
+    for reason in re.findall(r"(?m)^skipped: (?!version \d)(.*)", ran.stdout):
+        print(f"skipped: {os.path.basename(path)}: {reason}", flush=True)
+    return None if ran.returncode in (0, EXIT_SKIPPED) else ran.stdout
+
+
+def failures_in(output):
+    """Return {case: why it failed}.  An exception ends the whole file, and has no such line."""
+    parts = re.findall(r"(?ms)^FAILED  (test_\w+): (.*?)(?=^(?:ok|FAILED|SKIPPED|n/a|---) |\Z)",
+                       output)
+    failures = {case: why.strip()[:OUTPUT_MAX] for case, why in parts}
+    if not failures or "\nTraceback " in "\n" + output:
+        failures["(the file)"] = output[-OUTPUT_MAX:]
+    return failures
+
+
+def run(tree, name, listed):
+    """Run each listed case alone, so that an exception in it cannot hide the other cases."""
+    output = run_script(path_of(tree, name), "--except", *listed)
+    failures = failures_in(output) if output is not None else {}
+    for case in listed:
+        if (output := run_script(path_of(tree, name), case)) is not None:
+            failures[case] = output
+    return failures
