@@ -25,6 +25,7 @@ API_DESCRIPTION = "client/web/api/openapi.json"
 API_RELEASED = API_DESCRIPTION + ".released"
 TIMEOUT_S = 600
 OUTPUT_MAX = 3000
+FAILED_CASE = re.compile(r"(?ms)^FAILED  (test_\w+): (.*?)(?=^(?:ok|FAILED|SKIPPED|n/a|---) |\Z)")
 
 
 def path_of(tree, name):
@@ -81,21 +82,23 @@ def run_script(path, *arguments, **variables):
     return None if ran.returncode in (0, EXIT_SKIPPED) else ran.stdout
 
 
-def failures_in(output):
-    """Return {case: why it failed}.  An exception ends the whole file, and has no such line."""
-    parts = re.findall(r"(?ms)^FAILED  (test_\w+): (.*?)(?=^(?:ok|FAILED|SKIPPED|n/a|---) |\Z)",
-                       output)
-    failures = {case: why.strip()[:OUTPUT_MAX] for case, why in parts}
-    if not failures or "\nTraceback " in "\n" + output:
-        failures["(the file)"] = output[-OUTPUT_MAX:]
-    return failures
+def cause_in(output):
+    """Return the part of a failed test's output that says why, without the daemons' logs."""
+    _, found, trace = output.rpartition("Traceback (most recent call last):")
+    if found:
+        return (trace.splitlines()[-1] + trace)[:OUTPUT_MAX]
+    return output.partition("FAILED  ")[2][:OUTPUT_MAX] or output[-OUTPUT_MAX:]
 
 
 def run(tree, name, listed):
-    """Run each listed case alone, so that an exception in it cannot hide the other cases."""
-    output = run_script(path_of(tree, name), "--except", *listed)
-    failures = failures_in(output) if output is not None else {}
+    """Return {case: why it failed}.  An exception ends a whole file, so each listed case runs
+    alone."""
+    failures = {}
+    if (output := run_script(path_of(tree, name), "--except", *listed)) is not None:
+        failures = {case: why[:OUTPUT_MAX].strip() for case, why in FAILED_CASE.findall(output)}
+        if not failures or "Traceback (most recent call last):" in output:
+            failures["(the file)"] = cause_in(output)
     for case in listed:
         if (output := run_script(path_of(tree, name), case)) is not None:
-            failures[case] = output
+            failures[case] = cause_in(output)
     return failures

@@ -11,13 +11,13 @@ import shutil
 import subprocess
 
 from federation import BIN
-from old_tests import API_DESCRIPTION, API_RELEASED, OUTPUT_MAX, ROOT, run_script
+from old_tests import API_DESCRIPTION, API_RELEASED, OUTPUT_MAX, ROOT, cause_in, run_script
 
 CASES = ("test_golden", "test_seats", "test_days", "test_sources")
 KEYS_FOR_PEOPLE = {"text", "remedy", "error", "warning", "reason", "meaning", "label", "help",
                    "description", "summary"}
 LISTS_THAT_GROW = re.compile(r"\.(notices|enum|parameters)$|^(metrics|doctor)-json\[\]$")
-PRINTS_DATA = re.compile(r"(?:^| )(?:--csv|-q|export|metrics)(?: |$)")
+PRINTS_DATA = re.compile(r"(?:^| )(?:--json|--csv|-q|export|metrics)(?: |$)")
 
 
 def read(path):
@@ -43,13 +43,19 @@ def json_values(text):
     return values if values and not text else None
 
 
+def is_for_people(key, old, new):
+    """Some of these keys hold a code in one place and a sentence in another."""
+    return key in KEYS_FOR_PEOPLE and isinstance(new, str) and " " in str(old)
+
+
 def json_losses(old, new, path=""):
     """List what `new` lacks or changes.  Only the lists in LISTS_THAT_GROW may gain items."""
     if isinstance(old, dict) and isinstance(new, dict):
-        return [loss for key in old for loss in (
-            [f"{path}.{key} is gone"] if key not in new else
-            [] if key in KEYS_FOR_PEOPLE and isinstance(new[key], str) else
-            json_losses(old[key], new[key], f"{path}.{key}"))]
+        found = [f"{path}.{key} is gone" for key in old if key not in new]
+        for key in old:
+            if key in new and not is_for_people(key, old[key], new[key]):
+                found += json_losses(old[key], new[key], f"{path}.{key}")
+        return found
     if isinstance(old, list) and isinstance(new, list):
         rest = iter(new)
         if LISTS_THAT_GROW.search(path) and all(
@@ -103,7 +109,7 @@ def compare(tree):
     printed, released = os.path.join(golden, "expected"), os.path.join(golden, "released")
     shutil.move(printed, released)
     os.mkdir(printed)
-    failures = {case: output[-OUTPUT_MAX:] for case in CASES if (output := run_script(
+    failures = {case: cause_in(output) for case in CASES if (output := run_script(
         os.path.join(golden, "golden_test.py"), case, CHAPTERD_UPDATE_GOLDEN="1")) is not None}
     is_complete = not failures
     for file in sorted(os.listdir(released)):
