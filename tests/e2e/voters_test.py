@@ -244,9 +244,11 @@ def test_only_what_differs_is_in_doubt():
         late = add(fr, "Late", **UNPAID)
         settle(f)
         hq.stop()
+        de.stop()  # or else it could pass the renewal on to HQ
         fr.ctl("members", "edit", late, "expires=2032-12-31")
         fr.stop()
         hq.start()
+        de.start()
         f.pass_to(DAY)
         f.signed(DAY, missing=["fr"])
         fr.start()
