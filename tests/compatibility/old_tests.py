@@ -12,8 +12,8 @@ from skips import EXIT_SKIPPED
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 BUILD = os.path.realpath(os.path.join(BIN, ".."))
 # The files tests/e2e/NAME_test.py that are about an interface.  The longest ones start first.
-NAMES = """days import input pg source api_changes undo merge dues dues_linked import_applications
-    mirror backups backup_download backup_key
+NAMES = """days one_restore import input pg source api_changes undo merge dues dues_linked
+    import_applications mirror backups backup_download backup_key
     api api_members api_recipes join_form library metrics check doctor
     commands config classes counts counts_linked lapse year membership removals own_fields
     export export_programs outputs source_broken source_fetch

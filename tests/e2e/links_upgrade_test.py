@@ -65,7 +65,7 @@ def play(order):
         linked(de, at_hq["Reviewed"], hq_link="home")
         equal(de.ask("review.list")["reviews"], [])
         equal([a["code"] for a in de.status()["alarms"]], ["links-waiting"])
-        equal(aliases(de, "notices"), {"inactive-at-hq": ("links-waiting", 2)})
+        equal(aliases(de, "notices"), {"inactive-at-hq": ("links-waiting", 1)})
         equal(rows(de), before)
 
         de.ctl("members", "lapse", "--confirm")

@@ -54,7 +54,7 @@ def test_settings_and_revocations():
         revoked.expect(401, "GET", "/members")
         kept.expect(200, "GET", "/members")
         check(settings(fr) == before, settings(fr))
-        told, = fr.status()["alarms"]
+        told, = (x for x in fr.status()["alarms"] if "alias_of" not in x)
         check(told["values"]["date"] == "2031-06-20" and "source set" in told["text"], told)
         f.pass_to("2031-06-25 12:00")
         f.pass_a_day()

@@ -119,13 +119,18 @@ def fill(f, listed):
     return cid
 
 
-def facts_at(node):
+def facts_at(node, version):
     """Return (id, name, value) for each field that this node can read, in every chapter.
-    Version 1.0.0 takes the internal fields of a newer chapter for custom ones."""
+    Version 1.0.0 takes the internal fields of a newer chapter for custom ones.  With a later
+    release, "mirrored" is only an alias, which an upgraded node adds."""
+    def is_fact(name):
+        if version != OLDEST:
+            return name != "mirrored"
+        return node.bin == BIN or not name.startswith("chapterd:")
+
     return {(m["id"], name, m[name])
             for m in node.ask("members.list", limit=1000)["members"] + members(node)
-            for name in m.keys() - BOOKKEEPING
-            if node.bin == BIN or not name.startswith("chapterd:")}
+            for name in m.keys() - BOOKKEEPING if is_fact(name)}
 
 
 def upgrade_with_links(node):
@@ -153,13 +158,14 @@ def upgrade_in_order(version, former, order):
         for code in order:
             f.hq_has_all()
             leaver = named(fr, listed.pop()["name"])["id"]
-            kept = [{fact for fact in facts_at(node) if fact[0] != leaver} for node in f.running()]
+            kept = [{fact for fact in facts_at(node, version) if fact[0] != leaver}
+                    for node in f.running()]
             upgrade_node(f.nodes[code])
             mirror(fr, listed)
             f.agree(MENDED)
             f.hq_has_all()
             for node, facts in zip(f.running(), kept):
-                equal(facts_at(node) ^ facts, set())
+                equal(facts_at(node, version) ^ facts, set())
             equal([bills_of(f, node) for node in f.running()], bills)
 
         becomes(de, approve(de, cid), hq_link="home")
