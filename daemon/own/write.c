@@ -32,6 +32,7 @@
 #include <string.h>
 
 #define RESERVED_RECORDS 64
+#define TALLIES_A_YEAR 12
 #define RESERVED_BYTES (256 * 1024)
 
 static void digest_change(struct own_batch *batch, const struct write_scratch *scratch,
@@ -263,13 +264,14 @@ static bool has_settings(struct node *node, enum record_type type)
            !value_is_removal(row.value[TIER_FEDERATION]);
 }
 
-/* R23.1: the settings take their places from the reserve, as long as a tally still fits. */
+/* R23.1: the settings take their places from the reserve, as long as a year's tallies
+ * still fit. */
 static uint64_t reserved_records(struct node *node, uint64_t limit)
 {
     uint64_t reserve = reserve_of(limit, RESERVED_RECORDS);
 
-    reserve -= reserve > 1 && has_settings(node, RECORD_LOCAL_SETTINGS);
-    reserve -= reserve > 1 && has_settings(node, RECORD_SETTINGS);
+    reserve -= reserve > TALLIES_A_YEAR && has_settings(node, RECORD_LOCAL_SETTINGS);
+    reserve -= reserve > TALLIES_A_YEAR && has_settings(node, RECORD_SETTINGS);
     return reserve;
 }
 

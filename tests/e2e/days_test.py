@@ -280,7 +280,7 @@ def test_a_machine_that_was_set_back_counts_again():
 
 def test_a_full_chapter_signs_and_a_revoked_one_is_left_out():
     with Dated() as f:
-        fr, lu = f.join("fr", token=f.invite("fr", "--records-max", "20")), f.join("lu")
+        fr, lu = f.join("fr", token=f.invite("fr", "--records-max", "21")), f.join("lu")
         equal(sum(fr.add(name="M")["ok"] for _ in range(20)), 18)
         fill(lu, 3)
         f.agree()
