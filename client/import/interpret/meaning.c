@@ -17,10 +17,15 @@
 static const struct meaning unknown = { .understood = false };
 static const struct meaning nothing = { .understood = true };
 
+bool meaning_is_choice(enum column_holds holds)
+{
+    return holds == HOLDS_OPT_IN || holds == HOLDS_OPT_OUT;
+}
+
 bool meaning_is_consent(enum column_holds holds)
 {
-    return holds == HOLDS_MAIL || holds == HOLDS_OPT_IN || holds == HOLDS_OPT_OUT ||
-           holds == HOLDS_UNSUBSCRIBED || holds == HOLDS_CLEANED;
+    return holds == HOLDS_MAIL || meaning_is_choice(holds) || holds == HOLDS_UNSUBSCRIBED ||
+           holds == HOLDS_CLEANED;
 }
 
 bool meaning_expects_yes(enum column_holds holds)

@@ -4,10 +4,12 @@
 
 #include "client/import/apply/precheck.h"
 #include "client/import/interpret/class_column.h"
+#include "client/import/interpret/meaning.h"
 #include "client/import/match/own.h"
 #include "client/import/match/wanted.h"
 #include "client/import/plan/row_dates.h"
 #include "client/import/read/rows.h"
+#include "client/import/settings.h"
 #include "client/output/json.h"
 #include "proto/members/mirrored.h"
 
@@ -119,10 +121,23 @@ static enum exit_code take_wanted(struct import *import, const struct own_chapte
     return take_all(import, own);
 }
 
+/* The program that sends a list may read the copy of a consent.  A list that the node knows
+ * without the copy gains it only for dates, which no other field holds. */
+static bool keeps_consent(const struct import *import, size_t at)
+{
+    const struct survey *survey = values_reading(import->row_values)->survey;
+
+    return import->questions.unattended &&
+           (!import->questions.established ||
+            (survey->column[at].profile.shapes[SHAPE_DATE] > 0 && !import->settings->compare));
+}
+
 /* Store no column twice, unless the members, the map or an export have its custom field.
  * Even for a short list, the daemon sends one member with each field. */
-static void drop_copies(struct import_columns *columns, const struct values *values)
+static void drop_copies(struct import *import)
 {
+    struct import_columns *columns = &import->columns;
+    const struct values *values = import->row_values;
     const struct reading *reading = values_reading(values);
 
     for (size_t i = 0; i < columns->count && !reading->exported; i++) {
@@ -136,9 +151,7 @@ static void drop_copies(struct import_columns *columns, const struct values *val
             (holds == HOLDS_OWN &&
              map_find(reading->map, columns_cell(reading->header, at), &holds)))
             continue;
-        /* The program that sends a list may read a consent's copy, which can be a date. */
-        if (((holds == HOLDS_OPT_IN || holds == HOLDS_OPT_OUT) &&
-             !reading->questions->unattended) ||
+        if ((meaning_is_choice(holds) && !keeps_consent(import, at)) ||
             (at == reading->class_at && !class_column_skips_unknown(reading)) ||
             at == reading->chapters_at)
             column->role = COLUMN_COPY;
@@ -158,7 +171,7 @@ enum exit_code load_members(struct import *import, bool all)
     exit_code = all ? take_all(import, &own) : take_wanted(import, &own);
     if (exit_code != EXIT_OK)
         return exit_code;
-    drop_copies(&import->columns, import->row_values);
+    drop_copies(import);
     if (columns_finish(&import->columns, reason) != OK)
         return rows_report_columns(import, reason);
     import->erased_unknown = own.erased_unknown;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "client/import/interpret/cell.h"
+#include "client/import/interpret/meaning.h"
 #include "client/import/languages/choices.h"
 #include "client/import/settings.h"
 #include "client/import/text.h"
@@ -82,6 +83,9 @@ void same_value_count(struct same_values *values, const struct import *import, b
         const size_t from = values_source(import->row_values, change.column);
 
         if (change.column == import->columns.status && !with_status)
+            continue;
+        /* The copy of a consent must not hold up the unsubscriptions. */
+        if (meaning_is_choice(values_holds(import->row_values, from)))
             continue;
         /* A mirror reads an empty status as "active". */
         if (change.column == import->columns.status && from != COLUMN_NONE && plan->mirrors &&
