@@ -2,8 +2,12 @@
 /* expected.c - Compare expected values with a member's fields in all tiers.  A missing field
  * equals an empty one. */
 #include "daemon/gate/expected.h"
+#include "daemon/gate/mirror_mark.h"
+#include "daemon/own/batch.h"
 #include "daemon/own/history.h"
+#include "daemon/turn/state.h"
 #include "proto/base/mp_fields.h"
+#include "proto/members/mirrored.h"
 
 /* Read a value that is text, nil or missing.  Return false for any other type. */
 static bool read_text(struct slice raw, struct slice *out_text)
@@ -20,9 +24,10 @@ static bool read_text(struct slice raw, struct slice *out_text)
     return true;
 }
 
-static bool field_holds(const struct write_scratch *scratch, struct slice name,
-                        struct slice raw, struct write_result *result)
+static bool field_holds(struct node *node, struct slice name, struct slice raw,
+                        struct write_result *result)
 {
+    const struct slice *old = node->batch->scratch.old;
     struct slice text;
 
     if (fields_is_supplied(name) || slice_is_text(name, "updated"))
@@ -30,15 +35,18 @@ static bool field_holds(const struct write_scratch *scratch, struct slice name,
                            "is set automatically and cannot be expected");
     if (!read_text(raw, &text))
         return fields_fail(result, INVALID, name, "the expected value must be text or null");
-    (void)read_text(history_field(scratch->old, name), &result->found);
+    (void)read_text(history_field(old, name), &result->found);
+    if (result->found.size == 0 && text.size != 0 && slice_is_text(name, MIRRORED_OLD_FIELD) &&
+        mirror_mark_has_alias(node))
+        result->found = history_text(old, MIRRORED_FIELD);
     result->conflict = !slice_equal(result->found, text);
     return !result->conflict || fields_refuse(result, REFUSAL("conflict"), REFUSED, name,
                                               "does not have the expected value");
 }
 
-bool expected_holds(const struct write_scratch *scratch, struct slice expected,
-                    struct write_result *out_result)
+bool expected_holds(struct node *node, struct slice expected, struct write_result *out_result)
 {
+    const struct write_scratch *scratch = &node->batch->scratch;
     struct mp_fields field = mp_fields_of(expected, SIZE_MAX, RECORD_SIZE_MAX);
 
     if (!scratch->exists || scratch->removed || scratch->type != RECORD_MEMBER)
@@ -48,7 +56,7 @@ bool expected_holds(const struct write_scratch *scratch, struct slice expected,
         return fields_refuse(out_result, REFUSAL("too-many-fields"), TOO_LARGE, SLICE_NONE,
                              "\"expect\" has too many fields for one member");
     while (mp_fields_next(&field))
-        if (!field_holds(scratch, field.name, field.raw, out_result))
+        if (!field_holds(node, field.name, field.raw, out_result))
             return false;
     return mp_reader_finish(&field.reader) == OK ||
            fields_fail(out_result, INVALID, SLICE_NONE,

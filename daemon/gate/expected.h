@@ -8,10 +8,11 @@
 
 #include "daemon/own/fields.h"
 
-/* Compare the member in `scratch` with `expected`, a map of name -> text | nil.  Return false,
- * with the error in `out_result`, if there is no member, a value differs or the map is
+struct node;
+
+/* Compare the member in the scratch area with `expected`, a map of name -> text | nil.  Return
+ * false, with the error in `out_result`, if there is no member, a value differs or the map is
  * invalid. */
-bool expected_holds(const struct write_scratch *scratch, struct slice expected,
-                    struct write_result *out_result);
+bool expected_holds(struct node *node, struct slice expected, struct write_result *out_result);
 
 #endif

@@ -171,7 +171,7 @@ static enum status apply(struct node *node, const struct write_op *op, const cha
         return status;
     if (op->recovered != NULL) /* its fields passed the gate when they were first written */
         return store(node, op, who, true, result);
-    if (op->expect.size != 0 && !expected_holds(scratch, op->expect, result))
+    if (op->expect.size != 0 && !expected_holds(node, op->expect, result))
         return OK;
     if (op->remove && !fields_is_present(scratch))
         return refuse(result, REFUSAL("no-member"), NOT_FOUND,

@@ -108,19 +108,27 @@ bool mirror_mark_has_alias(struct node *node)
     return self->mark_alias == MARK_ALIAS_FREE;
 }
 
-/* A member who is sent back as shown has both names.  Any other new value is a user's, but the
- * write may still be refused or be a trial. */
+/* Check whether a program has sent the alias as it was shown, together with the mark.  A
+ * node without a mirrored list has shown none, so there it may be a user's own value. */
+static bool repeats_alias(struct node *node, const struct write_op *op, struct slice alias)
+{
+    struct slice mark, list;
+
+    return policy_of(op)->facts != FACTS_RESTORED && op->source != FROM_MERGE &&
+           mp_map_get_text(op->fields, MIRRORED_FIELD, &mark) && slice_equal(alias, mark) &&
+           store_get_meta(&node->turn->txn, META_MIRROR_FIELDS, &list) == OK &&
+           mirror_mark_has_alias(node);
+}
+
+/* Any other new value is a user's, but the write may still be refused or be a trial. */
 static void drop_alias(struct node *node, const struct write_op *op)
 {
     struct write_scratch *scratch = &node->batch->scratch;
     const struct field_edit alias = fields_edit(scratch, MIRRORED_OLD_FIELD);
-    struct slice sent;
 
     if (alias.text.size == 0 || alias.old.size != 0)
         return;
-    if (fields_edit(scratch, MIRRORED_FIELD).old.size != 0 &&
-        mp_map_get_text(op->fields, MIRRORED_FIELD, &sent) && slice_equal(alias.text, sent) &&
-        mirror_mark_has_alias(node))
+    if (repeats_alias(node, op, alias.text))
         fields_revert(scratch, MIRRORED_OLD_FIELD);
     else if (node->self->mark_alias == MARK_ALIAS_FREE)
         node->self->mark_alias = MARK_ALIAS_UNCHECKED;
