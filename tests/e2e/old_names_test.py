@@ -10,7 +10,7 @@ from dated import Dated
 from erase_reach_test import when_done
 from federation import MENDED, Federation, check, main, wait_until
 from import_classes_test import codes, give, listed, stored
-from mirror_test import mirror, named, roster
+from mirror_test import mirror, named, roster, text_of
 from page_server import page_of
 from restores import go_back, recover, save
 
@@ -105,9 +105,27 @@ def test_an_empty_status():
 
 def test_an_unattended_list_keeps_its_consents():
     with Federation() as f:
-        give(f.hq, listed("Newsletter,Opted out", "yes,", "yes,2026-03-04", "no,"))
+        hq, path = f.hq, pathlib.Path(f.dir, "source.csv")
+        path.write_text(text_of(roster(8, Newsletter="subscribed")))
+        hq.ctl("source", "set", path, "--mode", "mirror")
+        hq.ctl("source", "run")
+        equal(stored(hq, "Newsletter"), ["subscribed"] * 8)
+        path.write_text(text_of(roster(8, Newsletter="unsubscribed")))
+        hq.ctl("source", "run")
+        equal((stored(hq, "Newsletter"), stored(hq, "mail")), (["unsubscribed"] * 8, ["no"] * 8))
+
+
+def test_a_known_list_gains_only_dates():
+    """The members are as version 1.8.0 stores them, and as a person's import still does."""
+    with Federation() as f, page_of(f.hq) as page:
+        page.enter()
+        text = listed("Newsletter,Opted out", "yes,", "yes,", "no,")
+        page.send_list(text.encode(), apply=True)
+        equal(give(f.hq, text)["same"], 3)
+        text = listed("Newsletter,Opted out", "yes,", "yes,2026-03-04", "no,")
+        equal(give(f.hq, text)["same"], 2)
         equal([stored(f.hq, field) for field in ("mail", "Newsletter", "Opted out")],
-              [[None, "no", "no"], ["yes", "yes", "no"], [None, "2026-03-04", None]])
+              [[None, "no", "no"], [None] * 3, [None, "2026-03-04", None]])
 
 
 def marks(node, api):
@@ -133,7 +151,12 @@ def test_the_mark_of_a_mirror():
         for row in rows:
             path = "/members/" + named(fr, row["name"])["id"]
             read = api.get(path)
-            equal(api.expect(200, "PATCH", path, read)["member"], read)
+            answer = api.expect(200, "PATCH", path, read)
+            equal(answer["member"], read)
+            check('"mirrored"' not in str(answer.get("warnings")), answer)
+        fr.ctl("members", "edit", read["id"], "phone=555 0101", "--expect", "mirrored=yes")
+        api.expect(201, "POST", "/members",
+                   {"name": "A Copy", "mirrored": "yes", "chapterd:mirrored": "yes"})
         equal(marks(fr, api), ["yes"] * 3)
         for text in fr.ctl("export")[1], fr.ctl("members", "show", read["id"])[1]:
             equal(text.count("mirrored"), 1)
@@ -151,16 +174,16 @@ def test_the_mark_of_a_mirror():
 
 
 def test_the_settings_take_no_members_place():
-    with Dated() as f:
-        fr = f.join("fr", token=f.invite("fr", "--records-max", "30"))
-        fr.ctl("members", "year", "grace_days=7")
-        equal(sum(fr.add(name="M")["ok"] for _ in range(30)), 27)
-        f.agree()
-        f.pass_to("2031-07-01")
-        equal(f.signed("2031-07-01")["members"], 27)
+    """Under a small limit they do, because a year's tallies need the reserve."""
+    with Federation() as f:
+        for code, limit, members in ("fr", 200, 180), ("lu", 130, 116), ("de", 100, 88):
+            node = f.join(code, token=f.invite(code, "--records-max", str(limit)))
+            node.ctl("members", "year", "grace_days=7")
+            results = node.apply([{"op": "put", "fields": {"name": "M"}}] * limit)
+            equal(sum(result["ok"] for result in results), members)
 
 
 if __name__ == "__main__":
     main(test_the_newest_backup_of_a_day, test_the_alarms_of_a_restore, test_an_empty_status,
-         test_an_unattended_list_keeps_its_consents, test_the_mark_of_a_mirror,
-         test_the_settings_take_no_members_place)
+         test_an_unattended_list_keeps_its_consents, test_a_known_list_gains_only_dates,
+         test_the_mark_of_a_mirror, test_the_settings_take_no_members_place)

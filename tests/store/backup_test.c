@@ -344,13 +344,17 @@ static size_t add_at(const struct place *place, uint64_t hour, bool has_room)
                                     .newest = BACKUP_SERIES_KEPT_AT_HQ,
                                     .room_bytes = has_room ? 0 : UINT64_MAX };
     CLEANUP(globfree) glob_t found = { 0 };
+    CLEANUP(globfree) glob_t names = { 0 };
     uint64_t size;
 
     (void)snprintf(series.directory, sizeof series.directory, "%s", place->dir);
     assert_status(backup_series_write(&series, place->store, &identity, &header, &size),
                   has_room ? OK : NO_SPACE);
     (void)snprintf(path, sizeof path, "%s/auto-*", place->dir);
+    assert_int_equal(glob(path, 0, NULL, &names), 0);
+    (void)snprintf(path, sizeof path, "%s/auto-*T*", place->dir);
     assert_int_equal(glob(path, 0, NULL, &found), 0);
+    assert_in_range(names.gl_pathc - found.gl_pathc, 1, BACKUP_SERIES_KEPT + 1); /* the days */
     return found.gl_pathc;
 }
 
