@@ -108,14 +108,19 @@ bool mirror_mark_has_alias(struct node *node)
     return self->mark_alias == MARK_ALIAS_FREE;
 }
 
-/* Check whether a program has sent the alias as it was shown, together with the mark.  A
- * node without a mirrored list has shown none, so there it may be a user's own value. */
+/* Check whether a program has sent the alias as it was shown: together with the mark, or in a
+ * member's whole record.  A node without a mirrored list has shown none. */
 static bool repeats_alias(struct node *node, const struct write_op *op, struct slice alias)
 {
-    struct slice mark, list;
+    struct slice mark = SLICE_NONE;
+    struct slice list;
 
-    return policy_of(op)->facts != FACTS_RESTORED && op->source != FROM_MERGE &&
-           mp_map_get_text(op->fields, MIRRORED_FIELD, &mark) && slice_equal(alias, mark) &&
+    if (policy_of(op)->facts == FACTS_RESTORED || op->source == FROM_MERGE)
+        return false;
+    if (!mp_map_get_text(op->fields, MIRRORED_FIELD, &mark) &&
+        (op->source == FROM_RESENT || op->source == FROM_PUT_RESENT))
+        mark = fields_edit(&node->batch->scratch, MIRRORED_FIELD).old;
+    return slice_equal(alias, mark) &&
            store_get_meta(&node->turn->txn, META_MIRROR_FIELDS, &list) == OK &&
            mirror_mark_has_alias(node);
 }

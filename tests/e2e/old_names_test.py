@@ -154,6 +154,7 @@ def test_the_mark_of_a_mirror():
             answer = api.expect(200, "PATCH", path, read)
             equal(answer["member"], read)
             check('"mirrored"' not in str(answer.get("warnings")), answer)
+            api.expect(200, "PATCH", path, {name: read[name] for name in read if ":" not in name})
         fr.ctl("members", "edit", read["id"], "phone=555 0101", "--expect", "mirrored=yes")
         api.expect(201, "POST", "/members",
                    {"name": "A Copy", "mirrored": "yes", "chapterd:mirrored": "yes"})
