@@ -85,7 +85,8 @@ void same_value_count(struct same_values *values, const struct import *import, b
         if (change.column == import->columns.status && !with_status)
             continue;
         /* The copy of a consent must not hold up the unsubscriptions. */
-        if (meaning_is_choice(values_holds(import->row_values, from)))
+        if (meaning_is_choice(values_holds(import->row_values, from)) &&
+            strcmp(import->columns.column[change.column].name, "mail") != 0)
             continue;
         /* A mirror reads an empty status as "active". */
         if (change.column == import->columns.status && from != COLUMN_NONE && plan->mirrors &&
