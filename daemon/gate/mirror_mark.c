@@ -125,7 +125,8 @@ static bool repeats_alias(struct node *node, const struct write_op *op, struct s
            mirror_mark_has_alias(node);
 }
 
-/* Any other new value is a user's, but the write may still be refused or be a trial. */
+/* Keep a repeated alias from being stored.  Any other new value is a user's own field, which
+ * ends the alias.  The write may be refused or be a trial, so the members are read again. */
 static void drop_alias(struct node *node, const struct write_op *op)
 {
     struct write_scratch *scratch = &node->batch->scratch;

@@ -153,7 +153,7 @@ static void keep_between(struct backup_series *series, DIR *directory, uint64_t 
     }
 }
 
-/* Check whether a file stays that was made in the period which begins at that time. */
+/* Check whether a kept file is from the same period as `time_s`: the same second or day. */
 static bool is_kept(const struct backup_series *series, uint64_t time_s, uint64_t period_s)
 {
     for (size_t i = 0; i < series->kept_count; i++)

@@ -12,9 +12,9 @@ CODE = r'"([a-z][a-z0-9-]*)"'
 # keeps some in macros and tables, so any word with a hyphen counts as one of its codes.
 KINDS = {
     "alarm": ("daemon/**/*.c", [r"\b(?:ALARM|ALIAS)\(\s*" + CODE]),
-    "refusal": ("[dp]*/**/*.c", [r"\bREFUSAL\(\s*" + CODE]),
-    "warning": ("[dc]*/**/*.c", [r"\[WARNING_\w+\] = \{\s*" + CODE,
-                                 r"\bwarnings_add\([^,]+,\s*" + CODE]),
+    "refusal": ("daemon/**/*.c proto/**/*.c", [r"\bREFUSAL\(\s*" + CODE]),
+    "warning": ("daemon/**/*.c client/**/*.c",
+                [r"\[WARNING_\w+\] = \{\s*" + CODE, r"\bwarnings_add\([^,]+,\s*" + CODE]),
     "import": ("client/import/**/*.[ch]", [r"\bquestions_add\([^,]+,\s*" + CODE,
                                            r"\bnotices_add\((?:[^;\"]|\"\w+\")*?,\s*" + CODE +
                                            r',\s*"[^"]* ',
@@ -25,7 +25,9 @@ KINDS = {
 def codes_in(tree, kind):
     files, patterns = KINDS[kind]
     found = set()
-    for path in glob.glob(os.path.join(tree, files), recursive=True):
+    paths = [path for pattern in files.split()
+             for path in glob.glob(os.path.join(tree, pattern), recursive=True)]
+    for path in paths:
         with open(path, encoding="utf-8") as file:
             text = re.sub(r"(?s)/\* .*?\*/", "", file.read())
         for pattern in patterns:

@@ -50,7 +50,7 @@ struct slice meaning_phrase(const struct meaning_column *column, struct slice va
 
 /* Check whether such a column is about mail rather than membership. */
 bool meaning_is_consent(enum column_holds holds);
-/* Check for the consents that a member gives or refuses, as opposed to a program's states. */
+/* Check for an opt-in or opt-out column, such as "Newsletter" or "Do not email". */
 bool meaning_is_choice(enum column_holds holds);
 /* Check whether yes is the usual answer in such a column, as in "Paid" or "Newsletter". */
 bool meaning_expects_yes(enum column_holds holds);
