@@ -368,6 +368,7 @@ WORDS = [
     (r"\bage1\w{58}|AGE-SECRET-KEY-1\w{58}", "AGE-KEY"),
     (r"(?m)^#  ( \w{4}){4} \w+$", "#   FIVE GROUPS"),
     (r"\b(?=[0-9a-f]*[a-f])(?=[0-9a-f]*[0-9])[0-9a-f]{16}\b", "SHORT-DIGEST"),
+    (r"(?m)(?<= \d )[0-9a-f]{16}$", "SHORT-DIGEST"),      # one that happens to have only digits
     (r"(?m) +\d+( +\d+ SHORT-DIGEST)$", r"  N\1"),        # bytes fetched
     (r"(?m)(,DIGEST,\d+,)\d+(,\d+)$", r"\1N\2"),           # the same in CSV
     (r"(?m)(ADDRESS +yes +)\d+$", r"\1N"),                  # a link's handle
