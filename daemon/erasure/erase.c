@@ -529,7 +529,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
     if ((status = begin_erasure(node)) != OK ||
         (status = note_version(node, id, scratch->old, by_rule ? who : "")) != OK ||
         (by_rule && (status = note_term(node, id)) != OK) ||
-        (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
+        (status = store_delete_private(&node->turn->txn, id)) != OK ||
         (status = store_delete_offered(&node->turn->txn, id)) != OK ||
         (status = remove_it(node, id, by_rule, out_seq)) != OK ||
         (status = note_revoked_feeds(node, id)) != OK ||

@@ -54,6 +54,8 @@ enum membership_warning {
     WARNING_SUSPENSION_KEPT, /* another program's record did not end a suspension */
     WARNING_HQ_DECIDES,      /* HQ's record covers a value that the write gave */
     WARNING_RENEWS_AT_HQ,    /* HQ's membership ends earlier, or is not active */
+    WARNING_REJOINS,         /* a reviewed row has made someone active who had left */
+    WARNING_RECOVERED_KEPT,  /* such a row did not replace what a recovery brought back */
     WARNING_COUNT
 };
 

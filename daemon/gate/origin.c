@@ -25,7 +25,7 @@ enum member_origin origin_get(struct store_txn *txn, const uint8_t id[ID_SIZE])
     uint64_t origin = 0;
 
     name_of(id, name);
-    return store_get_meta_uint(txn, name, &origin) == OK && origin <= ORIGIN_LISTED
+    return store_get_meta_uint(txn, name, &origin) == OK && origin <= ORIGIN_RECOVERED
                ? (enum member_origin)origin
                : ORIGIN_OUTSIDE;
 }

@@ -52,6 +52,13 @@ struct policy {
         LINK_REFILLED, /* only the values that a restore has lost come back */
         LINK_SET
     } link;
+    /* The replaced values that an outdated list must not bring back (edit_notes.h) */
+    enum policy_notes {
+        NOTES_ALL,      /* the change is an edit */
+        NOTES_EVENTS,   /* only a renewal, a resignation or a suspension is an edit */
+        NOTES_REOPENED, /* a list that had replaced an edit has not agreed with it after all */
+        NOTES_NONE
+    } notes;
 };
 
 const struct policy *policy_of(const struct write_op *op);

@@ -345,6 +345,17 @@ enum status store_get_values(struct store_txn *txn, const struct change *row,
 /* Store those fields. A map of size 0 deletes them. */
 enum status store_put_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
                               struct slice map) MUST_CHECK;
+/* Get or store a member's note of replaced values, in a format that the caller defines.
+ * A note of size 0 deletes it. */
+enum status store_get_edit_note(struct store_txn *txn, const uint8_t id[ID_SIZE],
+                                struct slice *out_note) MUST_CHECK;
+enum status store_put_edit_note(struct store_txn *txn, const uint8_t id[ID_SIZE],
+                                struct slice note) MUST_CHECK;
+/* Advance `id`, which is zeros at first, to the next member who has a note. Return NOT_FOUND
+ * after the last. */
+enum status store_next_edit_note(struct store_txn *txn, uint8_t id[ID_SIZE]) MUST_CHECK;
+/* Delete both the private fields and the note of a member who has gone. */
+enum status store_delete_private(struct store_txn *txn, const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Append an entry to the audit trail, under the next number. The value is MessagePack in a
  * format that the caller defines. */
 enum status store_append_history(struct store_txn *txn, uint64_t time_s,

@@ -8,6 +8,7 @@
  * deleted when the person is erased. */
 #include "daemon/members/reviews.h"
 #include "daemon/gate/gate.h"
+#include "daemon/gate/membership.h"
 #include "daemon/members/merge.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/own/write.h"
@@ -228,6 +229,8 @@ static enum status write(struct node *node, const struct review *review, bool sa
                        : imports_apply(node, &import, &op, who, out_result)) != OK ||
         out_result->status != OK)
         return status;
+    if (out_result->status_before == MEMBER_LEFT && out_result->status_after == MEMBER_ACTIVE)
+        out_result->warnings |= 1u << WARNING_REJOINS;
     *out_import = import.number;
     return imports_put(node, &import);
 }

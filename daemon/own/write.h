@@ -26,6 +26,7 @@ enum write_source {
     FROM_PUT,        /* another program's record, sent under its member number */
     FROM_PUT_RESENT, /* the same, with the whole member as it was read */
     FROM_LIST,       /* a row of an import */
+    FROM_EXPORT,     /* such a row that somebody has changed in an export */
     FROM_SCREENING,  /* part of such a row, only to look it up among former members */
     FROM_MIRROR,     /* a row of a list that is the authority on the members */
     FROM_REVIEW,     /* the answer to a row that waited for a review */

@@ -314,9 +314,8 @@ static enum status follow_removal(struct node *node, const struct node_feed *fee
     }
     if (whole && old.tiers != 0)
         status = gone_note_row(node, &old);
-    return status == OK && (news & TIERS_FEDERATION)
-               ? store_put_private(txn, old.id, SLICE_NONE)
-               : status;
+    return status == OK && (news & TIERS_FEDERATION) ? store_delete_private(txn, old.id)
+                                                     : status;
 }
 
 static enum status put_change(struct node *node, uint32_t index, unsigned news,

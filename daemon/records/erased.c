@@ -569,7 +569,7 @@ static enum status presume(struct node *node, const uint8_t id[ID_SIZE],
     if ((status = erased_make_key(node)) != OK ||
         (!erased_is_by_rule(node, id) &&
          (status = erased_note_traits(node, id, values, ERASED_BY_RECOVERY)) != OK) ||
-        (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
+        (status = store_delete_private(&node->turn->txn, id)) != OK ||
         (status = erased_note_id(node, id, ERASED_BY_RECOVERY, purge_seq(node, id))) != OK ||
         (status = count_presumed(&node->turn->txn)) != OK)
         return status;

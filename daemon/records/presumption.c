@@ -64,7 +64,7 @@ enum status presumption_apply(struct node *node, struct presumption *presumption
     if (has_departed(node, generation, row->id) ||
         bsearch(row->id, presumption->in_transit, presumption->count, ID_SIZE, uuid_compare) !=
             NULL)
-        return store_put_private(&node->turn->txn, row->id, SLICE_NONE);
+        return store_delete_private(&node->turn->txn, row->id);
     return erased_presume(node, row);
 }
 

@@ -164,7 +164,7 @@ static enum status drop_private(struct node *node, const struct change *row)
           row->seq <= own->stored.tier[TIER_FEDERATION].horizon) &&
         (status == NOT_FOUND || !value_is_removal(held.value[TIER_FEDERATION])))
         return OK;
-    return store_put_private(&node->turn->txn, row->id, SLICE_NONE);
+    return store_delete_private(&node->turn->txn, row->id);
 }
 
 /* Keep the values that this node's old state shared, and that have become private since. */
@@ -451,7 +451,7 @@ static enum status look_at(struct node *node, const struct change *row,
          (status = keep_withdrawn(node, row)) != OK))
         return status;
     if (has_left_since(node, row, state))
-        return store_put_private(&node->turn->txn, row->id, SLICE_NONE);
+        return store_delete_private(&node->turn->txn, row->id);
     if ((status = judge_surplus(node, row, state, &outlook)) != OK)
         return status;
     const bool comes_back =

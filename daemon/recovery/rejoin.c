@@ -92,7 +92,7 @@ static enum status note_missed(struct node *node, const struct change *change)
         origin_get(txn, change->id) != ORIGIN_UNNOTED ||
         store_get_private(txn, change->id, &local) == OK)
         return status;
-    return origin_put(txn, change->id, ORIGIN_OUTSIDE);
+    return origin_put(txn, change->id, ORIGIN_RECOVERED);
 }
 
 /* Copy a record into the new generation.  If its tier hq is missing, it is written again

@@ -20,7 +20,20 @@
 
 /* What daemon/gate/origin.h has noted.  "members.list" shows it under this key. */
 #define ORIGIN_KEY FIELD_INTERNAL_PREFIX "origin"
-enum member_origin { ORIGIN_UNNOTED, ORIGIN_OUTSIDE, ORIGIN_LISTED };
+/* Older importers do not know ORIGIN_RECOVERED, so it shows as ORIGIN_OUTSIDE with this key. */
+#define RECOVERED_KEY FIELD_INTERNAL_PREFIX "recovered"
+enum member_origin {
+    ORIGIN_UNNOTED,
+    ORIGIN_OUTSIDE,  /* the member did not come from a list */
+    ORIGIN_LISTED,   /* the same, but a list has had the member since */
+    ORIGIN_RECOVERED /* a recovery brought the member back without private fields, and no list
+                        has had the member since */
+};
+
+static inline bool origin_is_unlisted(enum member_origin origin)
+{
+    return origin == ORIGIN_OUTSIDE || origin == ORIGIN_RECOVERED;
+}
 
 /* The last of the remembered lines of a list that was imported despite an open question. */
 #define LIST_OPEN_NOTE "# open question"

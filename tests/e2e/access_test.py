@@ -83,7 +83,8 @@ def test_everything_about_a_member():
             "email": ("old@example.org", "new@example.org"), "shoe": (None, "\x1b[2J")})
         equal(added["op"], "add")
         equal([office["seat"] for office in report["offices"]], ["treasurer"])
-        equal({x["kind"] for x in report["other"]} - {"income"}, {"appointment", "web_link"})
+        equal({x["kind"] for x in report["other"]} - {"income"},
+              {"appointment", "edits", "web_link"})
         equal([roll["date"] for roll in report["rolls"]], [JULY])
         equal([(x["fields"]["name"], x["matched_by"]) for x in report["reviews"]],
               [("O. M.", "email")])

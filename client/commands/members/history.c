@@ -357,6 +357,15 @@ static void print_report(const json_t *report)
                "spreadsheets or other files.");
 }
 
+/* The note of edits is certainly this person's. */
+static bool has_uncertain_other(const json_t *report)
+{
+    JSON_FOR_EACH (other, json_object_get(report, "other"))
+        if (!json_has_text(other, "kind", "edits"))
+            return true;
+    return false;
+}
+
 static void advise(const struct options *options, const json_t *report)
 {
     const json_t *memberships = json_object_get(report, "memberships");
@@ -371,8 +380,7 @@ static void advise(const struct options *options, const json_t *report)
         report_notice(options, "To see what remains of this person, run: %s members erase %s",
                       options->program, json_text(report, "id"));
     if (json_array_size(json_object_get(report, "offices")) != 0 ||
-        json_array_size(json_object_get(report, "reviews")) != 0 ||
-        json_array_size(json_object_get(report, "other")) != 0)
+        json_array_size(json_object_get(report, "reviews")) != 0 || has_uncertain_other(report))
         report_notice(options, "Before you send this report, check that its offices, imported "
                                "rows and other records are not about someone else.");
 }

@@ -7,6 +7,7 @@
 #include "daemon/control/members/dupes.h"
 #include "daemon/control/values.h"
 #include "daemon/days/rolls.h"
+#include "daemon/gate/edit_notes.h"
 #include "daemon/gate/merges.h"
 #include "daemon/gate/trail.h"
 #include "daemon/governance/offices.h"
@@ -21,6 +22,7 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/base/words.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -516,6 +518,22 @@ static enum status list_earlier_erasure(struct held *held)
     return OK;
 }
 
+static void list_edits(struct held *held)
+{
+    char date[DATE_TEXT_SIZE];
+    struct replaced note;
+
+    replaced_read(held->id, edit_notes_get(held->txn, held->id), &note);
+    const size_t count = replaced_count_values(&note);
+
+    if (note.edited_s != 0)
+        add_other(held, "edits",
+                  "The time of the last edit (%s) and the hashes of %zu former %s keep an "
+                  "outdated list from undoing edits. They stay as long as the record.",
+                  date_format((int32_t)(note.edited_s / DATE_SECONDS), date), count,
+                  words_plural(count, "value", "values"));
+}
+
 enum status held_notes(struct held *held)
 {
     const struct trail_stop here = trail_here(held->node, held->id);
@@ -540,6 +558,7 @@ enum status held_notes(struct held *held)
         add_other(held, "gone",
                   "Keyed hashes of the name, the e-mail address and the external id keep a "
                   "list from adding this record again.");
+    list_edits(held);
     if (offered.seq != 0)
         add_other(held, "offered",
                   "It is noted that another node offered this record back after a recovery.");

@@ -71,6 +71,13 @@ static const struct {
     [WARNING_SUSPENSION_KEPT] = { "still-suspended", "status",
                                   "the member stays suspended. To end the suspension, edit the "
                                   "member by id." },
+    [WARNING_REJOINS] = { "rejoins", "status",
+                          "this person had left, and is now active again. If the row was out "
+                          "of date, set status=left." },
+    [WARNING_RECOVERED_KEPT] = { "recovered-kept", "id",
+                                 "the row has only filled empty fields, because the values "
+                                 "that "
+                                 "came back after the recovery may be newer." },
 };
 
 /* The warning of a single write has a result, and its count is 0. */

@@ -13,7 +13,7 @@ struct node;
 struct node_feed;
 struct store_txn;
 
-#define FIELD_VIEWS_MAX (3 * RECORD_FIELDS_MAX + 8)
+#define FIELD_VIEWS_MAX (3 * RECORD_FIELDS_MAX + 10)
 #define RECORD_VERSION_SIZE 33
 
 struct field_view {

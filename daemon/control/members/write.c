@@ -83,6 +83,8 @@ static const char *read_op_field(struct slice name, struct mp_reader *reader,
             out->op.source = FROM_SCREENING;
         else if (slice_is_text(text, "mirror"))
             out->op.source = FROM_MIRROR;
+        else if (slice_is_text(text, "export"))
+            out->op.source = FROM_EXPORT;
         return out->op.remove || out->op.source != FROM_HAND || slice_is_text(text, "put")
                    ? NULL
                    : "\"op\" must be put or remove";

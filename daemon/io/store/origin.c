@@ -6,11 +6,14 @@
  *   key     0190a1b2c3d47e5f8a6b7c8d9eafb0c1
  *   value   81a161a178
  *
+ * meta: "replaced." and the id as text -> the caller's note of a member's edits.
+ *
  * invites: the secret's hash 32 -> the caller's value. */
 #include "daemon/io/store.h"
 
 #include "daemon/io/store/space.h"
 #include "daemon/io/store/table.h"
+#include "proto/record.h"
 
 #include <string.h>
 
@@ -46,6 +49,50 @@ enum status store_put_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
     if (space_check_growth(txn->store) != OK)
         return NO_SPACE;
     return table_put(txn, TABLE_PRIVATE, key, map);
+}
+
+#define NOTE_PREFIX "replaced."
+
+static const char *note_name(const uint8_t id[ID_SIZE], char out[META_NAME_SIZE])
+{
+    uuid_format(id, stpcpy(out, NOTE_PREFIX));
+    return out;
+}
+
+enum status store_get_edit_note(struct store_txn *txn, const uint8_t id[ID_SIZE],
+                                struct slice *out_note)
+{
+    char name[META_NAME_SIZE];
+
+    return store_get_meta(txn, note_name(id, name), out_note);
+}
+
+enum status store_put_edit_note(struct store_txn *txn, const uint8_t id[ID_SIZE],
+                                struct slice note)
+{
+    char name[META_NAME_SIZE];
+
+    return note.size == 0 ? store_delete_meta(txn, note_name(id, name))
+                          : store_put_meta(txn, note_name(id, name), note);
+}
+
+enum status store_next_edit_note(struct store_txn *txn, uint8_t id[ID_SIZE])
+{
+    char name[META_NAME_SIZE];
+    struct slice note;
+    const enum status status =
+        store_next_meta(txn, NOTE_PREFIX, note_name(id, name), name, &note);
+
+    if (status != OK)
+        return status;
+    return uuid_parse(slice_of_text(name + strlen(NOTE_PREFIX)), id) ? OK : STORE_DAMAGED;
+}
+
+enum status store_delete_private(struct store_txn *txn, const uint8_t id[ID_SIZE])
+{
+    const enum status status = store_put_edit_note(txn, id, SLICE_NONE);
+
+    return status == OK ? store_put_private(txn, id, SLICE_NONE) : status;
 }
 
 /* --- invitations ------------------------------------------------------------------------- */

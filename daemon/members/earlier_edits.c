@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* earlier_edits.c - Sort the history by member, because an entry holds only the version before
+ * its change.  The member's next entry, or else the member, has the version after it. */
+#include "daemon/members/earlier_edits.h"
+#include "daemon/gate/edit_notes.h"
+#include "daemon/members/authors.h"
+#include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct step {
+    uint8_t id[ID_SIZE];
+    uint64_t number; /* in the history */
+    bool is_edit;
+};
+
+struct steps {
+    struct step *list;
+    size_t count;
+    size_t capacity;
+};
+
+static void steps_done(struct steps *steps)
+{
+    free(steps->list);
+}
+
+static enum status add_step(struct steps *steps, const struct history_entry *entry,
+                            uint64_t number)
+{
+    if (steps->count == steps->capacity) {
+        const size_t capacity = 2 * steps->capacity + 1024;
+        struct step *grown = reallocarray(steps->list, capacity, sizeof *grown);
+
+        if (grown == NULL)
+            return NO_MEMORY;
+        steps->list = grown;
+        steps->capacity = capacity;
+    }
+    struct step *step = &steps->list[steps->count++];
+
+    memcpy(step->id, entry->id, ID_SIZE);
+    step->number = number;
+    step->is_edit = !history_is_removal(entry) && !authors_name_automatic(entry->who);
+    return OK;
+}
+
+/* List the changes of existing members.  A change is an import's if such a mark follows it. */
+static enum status find_steps(struct store_txn *txn, struct steps *steps)
+{
+    struct store_history_entry stored = { .number = 0 };
+    struct history_entry entry;
+    enum status status = OK;
+
+    while (status == OK && (status = store_next_history(txn, stored.number, &stored)) == OK) {
+        struct step *last = steps->count == 0 ? NULL : &steps->list[steps->count - 1];
+
+        if (stored.value.data == stored.expanded || !history_read(stored.value, &entry))
+            continue;
+        if (history_holds_member(&entry))
+            status = add_step(steps, &entry, stored.number);
+        else if (last != NULL && last->number + 1 == stored.number &&
+                 slice_is_text(entry.op, HISTORY_OP_MARK) && entry.seq < BULK_MARK_BASE)
+            last->is_edit = false;
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+static int compare_steps(const void *a, const void *b)
+{
+    const struct step *left = a;
+    const struct step *right = b;
+    const int order = memcmp(left->id, right->id, ID_SIZE);
+
+    return order != 0 ? order : (left->number > right->number) - (left->number < right->number);
+}
+
+static enum status read_step(struct store_txn *txn, const struct step *step,
+                             struct history_entry *out_entry, uint64_t *out_time_s)
+{
+    struct store_history_entry stored;
+    const enum status status = store_next_history(txn, step->number - 1, &stored);
+
+    if (status != OK)
+        return status;
+    *out_time_s = stored.time_s;
+    return history_read(stored.value, out_entry) ? OK : STORE_DAMAGED;
+}
+
+/* `next` is the member's following step, or NULL.  A member who has gone gets no note. */
+static enum status note_step(struct node *node, const struct step *step,
+                             const struct step *next)
+{
+    struct store_txn *txn = &node->turn->txn;
+    struct history_entry edit, later;
+    uint64_t time_s = 0, later_s = 0;
+    enum status status;
+
+    if (!typed_records_get_member(node, step->id, later.before))
+        return OK;
+    if ((status = read_step(txn, step, &edit, &time_s)) != OK ||
+        (next != NULL && (status = read_step(txn, next, &later, &later_s)) != OK))
+        return status;
+    return edit_notes_add(txn, step->id, edit.before, later.before, time_s);
+}
+
+static enum status read_history(struct node *node)
+{
+    CLEANUP(steps_done) struct steps steps = { 0 };
+    enum status status = find_steps(&node->turn->txn, &steps);
+
+    if (steps.count > 0)
+        qsort(steps.list, steps.count, sizeof *steps.list, compare_steps);
+    for (size_t i = 0; i < steps.count && status == OK; i++) {
+        const struct step *step = &steps.list[i];
+        const bool is_last = i + 1 == steps.count || memcmp(step->id, step[1].id, ID_SIZE) != 0;
+
+        if (step->is_edit)
+            status = note_step(node, step, is_last ? NULL : step + 1);
+    }
+    return status;
+}
+
+/* An older version does not delete the note of a member whom it removes or erases. */
+static enum status drop_orphans(struct node *node)
+{
+    struct store_txn *txn = &node->turn->txn;
+    struct slice values[TIERS_ALL];
+    uint8_t id[ID_SIZE] = { 0 };
+    enum status status = OK;
+
+    while (status == OK && (status = store_next_edit_note(txn, id)) == OK)
+        if (!typed_records_get_member(node, id, values))
+            status = store_put_edit_note(txn, id, SLICE_NONE);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status catch_up(struct node *node)
+{
+    struct store_txn *txn = &node->turn->txn;
+    uint64_t noted = 0;
+    enum status status = store_get_meta_uint(txn, META_EDITS_BOOT, &noted);
+
+    if (status == OK && (noted == 0 || noted + 1 < node->self->boot) &&
+        (status = drop_orphans(node)) == OK)
+        status = read_history(node);
+    return status == OK ? store_put_meta_uint(txn, META_EDITS_BOOT, node->self->boot) : status;
+}
+
+enum status earlier_edits_load(struct node *node)
+{
+    struct store_txn *txn = &node->turn->txn;
+    enum status status;
+
+    store_abort(txn);
+    if ((status = store_begin_write(node->turn->store, txn)) == OK &&
+        (status = catch_up(node)) == OK)
+        status = store_commit_turn(txn);
+    store_abort(txn);
+    return status == NO_SPACE || status == STORE_DAMAGED ? OK : status;
+}
