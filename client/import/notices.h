@@ -28,11 +28,23 @@ struct notices {
 void notices_add(struct notices *notices, uint64_t line, const char *column, const char *code,
                  const char *format, ...) __attribute__((format(printf, 5, 6)));
 
+/* A cell that was not imported, because an edit has replaced its value. */
+struct notice_cell {
+    const char *field; /* NULL: the notice is not about such a cell */
+    struct slice file;
+    struct slice here; /* the value that stays */
+};
+/* Like notices_add(), for such a cell.  Long values are truncated too. */
+void notices_add_cell(struct notices *notices, uint64_t line, const char *column,
+                      const char *code, const struct notice_cell *cell, const char *format, ...)
+    __attribute__((format(printf, 6, 7)));
+
 struct notice {
     uint64_t line;      /* 0: the whole file */
     const char *column; /* NULL if there is none */
     const char *code;
     const char *text;
+    struct notice_cell cell;
 };
 /* Get the notice at *offset (0 for the first) and advance *offset.  The texts are valid until
  * the next call with these notices.  Return NOT_FOUND after the last, NO_MEMORY, or NO_SPACE or

@@ -11,13 +11,17 @@
 #include "client/import/questions/known_lists.h"
 #include "client/import/read/row_place.h"
 #include "client/import/text.h"
+#include "client/import/totals.h"
+
+static bool has_room(const struct pass *pass, const char *key)
+{
+    return json_array_size(json_object_get(pass->details, key)) < PASS_LISTED_MAX;
+}
 
 static void list(struct pass *pass, const char *key, json_t *entry)
 {
-    json_t *entries = json_object_get(pass->details, key);
-
-    if (json_array_size(entries) < PASS_LISTED_MAX)
-        (void)json_array_append(entries, entry);
+    if (has_room(pass, key))
+        (void)json_array_append(json_object_get(pass->details, key), entry);
     json_decref(entry);
 }
 
@@ -120,9 +124,8 @@ static void note_result(void *context, struct import *import)
     pass->doubts_list = import->doubts_list;
     pass->erased_unknown = import->erased_unknown;
     while (notices_next(&import->notices, &offset, &notice) == OK)
-        list(pass, "notices",
-             row_place_add(import, notice.line,
-                           json_pack("{s:s, s:s}", "code", notice.code, "text", notice.text)));
+        if (has_room(pass, "notices"))
+            list(pass, "notices", totals_describe_notice(import, &notice));
 }
 
 void pass_run(struct pass *pass, struct session *session, struct import_settings settings)

@@ -148,13 +148,15 @@ static void add_notice(struct import_preview *preview, struct import *import,
 {
     json_t *notices = json_object_get(preview->object, "notices");
     json_t *counts = json_object_get(preview->object, "notice_counts");
+    json_t *kept = json_object_get(preview->object, "kept_counts");
 
     add_one(counts, notice->code);
-    if (json_count(counts, notice->code) <= NOTICES_MAX)
-        (void)json_array_append_new(
-            notices, row_place_add(import, notice->line,
-                                   json_pack("{s:s?, s:s, s:s}", "column", notice->column,
-                                             "code", notice->code, "text", notice->text)));
+    if (notice->cell.field != NULL)
+        add_one(kept, notice->code);
+    if (notice->cell.field != NULL
+            ? preview->kept++ < ROWS_MAX
+            : json_count(counts, notice->code) - json_count(kept, notice->code) <= NOTICES_MAX)
+        (void)json_array_append_new(notices, totals_describe_notice(import, notice));
 }
 
 static void on_notices(void *context, struct import *import)
@@ -173,7 +175,8 @@ static void check_removed(struct import_preview *preview, struct import *import,
     if (removed_fetch(import, &preview->removed) != EXIT_OK)
         preview->failed = true;
     if (removed_match(&preview->removed, import, row) != NULL)
-        add_notice(preview, import, &(struct notice){ row->line, NULL, "adds-removed", "" });
+        add_notice(preview, import,
+                   &(struct notice){ .line = row->line, .code = "adds-removed", .text = "" });
 }
 
 /* --- rows --------------------------------------------------------------------------------- */
@@ -301,6 +304,7 @@ static void on_finished(void *context, struct import *import)
     json_set_count(object, "repeated", counts->superseded);
     json_set_count(object, "rejected", counts->rejected);
     json_set_count(object, "waiting", preview->waiting);
+    json_set_count(object, "kept", counts->kept);
     json_set_count(object, "absent", counts->absent);
     json_set_count(object, "import", import->number);
     json_set_text(object, "encoding", import->input.encoding.name);
@@ -309,8 +313,9 @@ static void on_finished(void *context, struct import *import)
 bool import_preview_init(struct import_preview *preview)
 {
     memset(preview, 0, sizeof *preview);
-    preview->object = json_pack("{s:i, s:{}, s:[], s:[], s:[], s:[]}", "doubtful", 0,
-                                "notice_counts", "notices", "refused", "rows", "waiting_rows");
+    preview->object =
+        json_pack("{s:i, s:{}, s:{}, s:[], s:[], s:[], s:[]}", "doubtful", 0, "kept_counts",
+                  "notice_counts", "notices", "refused", "rows", "waiting_rows");
     return preview->object != NULL;
 }
 

@@ -20,13 +20,16 @@
  *   rows       [{action: add|change|ask|reject, line, id, name, reason,
  *                fields: [{field, old, new}]}]; a new member has stored: {field: value} instead
  *   refused    [{line, reason}], the rows that the daemon refused
- *   notices    [{line, column, code, text}]
+ *   notices    [{line, column, code, text}]; a kept cell also has field, file and here
  *   notice_counts
  *              {code: how many notices there are in the whole file}
  *   preview    {columns, rows, totals}, as in plan/preview.h
  *   sheet      the sheet that was read, if the file has several
  *   read, added, changed, same, rejected, absent
  *              counts for the whole file
+ *   kept       how many stale cells are not imported
+ *   kept_counts
+ *              {code: how many of its notices are about such cells}
  *   doubtful   how many of the rejected rows need a review
  *   waiting    how many of the other rejected rows an answer can let in
  *   waiting_rows
@@ -41,6 +44,7 @@ struct import_preview {
     uint64_t shown[PLAN_REJECT + 1]; /* rows per action */
     uint64_t asked;                  /* rows that wait for a review */
     uint64_t waiting;                /* rows that wait for an answer */
+    uint64_t kept;                   /* cells that were not imported */
     uint64_t noticed;                /* offset of the next notice */
     struct removed removed;          /* members removed after the file was saved */
     bool failed;                     /* out of memory, or a request failed */

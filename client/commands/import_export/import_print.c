@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistr.h>
 
 #include "client/base/language.h"
@@ -78,6 +79,7 @@ void import_print_notices(struct import_print *print, struct import *import)
     while (notices_next(&import->notices, &print->noticed, &notice) == OK) {
         if (is_in_preview(print, import, notice.code) ||
             strcmp(notice.code, NOTICE_STATUS_EMPTY) == 0 ||
+            (notice.cell.field != NULL && for_people(print)) || /* see print_kept() */
             (count_notice(print, notice.code) > NOTICES_MAX && !print->verbose))
             continue;
         progress_hide(&import->progress);
@@ -120,9 +122,7 @@ static void print_notice_list(struct import *import, const char *key, bool warni
 
         if (warnings && !row_dates_is_warning(notice.code))
             continue;
-        one = row_place_add(import, notice.line,
-                            json_pack("{s:s?, s:s, s:s}", "column", notice.column, "code",
-                                      notice.code, "text", notice.text));
+        one = totals_describe_notice(import, &notice);
         if (one == NULL || (text = json_dumps(one, JSON_COMPACT)) == NULL)
             continue;
         fputs(before, stdout);
@@ -252,6 +252,52 @@ static void print_refusal(void *context, struct import *import, const struct csv
          import_hint(print->options, cause, hint));
 }
 
+static void print_kept(const struct import_print *print, struct import *import)
+{
+    char place[IMPORT_HINT_SIZE];
+    char here[VALUE_SHOWN + 8];
+    char file[VALUE_SHOWN + 8];
+    const uint64_t wanted =
+        print->verbose ? import->counts.kept : MIN(import->counts.kept, SHOWN_MAX);
+    struct notice notice;
+    uint64_t offset = 0;
+    uint64_t shown = 0;
+    uint64_t line = 0;
+
+    while (shown < wanted && notices_next(&import->notices, &offset, &notice) == OK) {
+        if (notice.cell.field == NULL)
+            continue;
+        if (notice.line != line)
+            print_line("%-8s %s", _("keep"), place_of(import, notice.line, place));
+        print_line("           %s: %s, but the file has %s", notice.column,
+                   shorten(notice.cell.here, here, sizeof here),
+                   shorten(notice.cell.file, file, sizeof file));
+        line = notice.line;
+        shown++;
+    }
+    const uint64_t hidden = import->counts.kept - shown;
+
+    if (hidden > 0)
+        print_line(ngettext("... and %" PRIu64 " more cell. Add -v to show all",
+                            "... and %" PRIu64 " more cells. Add -v to show all", hidden),
+                   hidden);
+}
+
+void import_print_kept_count(uint64_t count)
+{
+    if (count > 0)
+        print_line(
+            ngettext(
+                "%" PRIu64 " cell still has a value that was replaced here, so the edit is "
+                "kept. Correct the cell in your list. To import it anyway, add --answer "
+                "\"accept = reverts-edit\"",
+                "%" PRIu64 " cells still have values that were replaced here, so the edits "
+                "are kept. Correct the cells in your list. To import them anyway, add "
+                "--answer \"accept = reverts-edit\"",
+                count),
+            count);
+}
+
 /* --- sums --------------------------------------------------------------------------------- */
 
 static const char *separator_name(char separator)
@@ -321,7 +367,7 @@ static void print_hidden_rows(const struct import_print *print)
 static void print_preview(const struct import_print *print, struct import *import)
 {
     json_auto_t *preview = preview_describe(import);
-    uint64_t listed = print->refusals_shown;
+    uint64_t listed = print->refusals_shown + import->counts.kept;
 
     for (size_t i = 0; i <= PLAN_REJECT; i++)
         listed += print->shown[i];
@@ -361,6 +407,7 @@ static void print_sums(const struct import_print *print, const struct import *im
         print_line(ngettext("%" PRIu64 " repeated row", "%" PRIu64 " repeated rows",
                             counts->superseded),
                    counts->superseded);
+    import_print_kept_count(counts->kept);
     print_absent(import);
     print_rejects(import);
     if (import->number != 0)
@@ -411,8 +458,10 @@ static void print_result(void *context, struct import *import)
     print_held(context, import);
     if (print->options->form == OUTPUT_TEXT) {
         print_hidden_rows(print);
-        if (for_people(print))
+        if (for_people(print)) {
+            print_kept(print, import);
             print_preview(print, import);
+        }
         print_sums(print, import);
         return;
     }

@@ -30,5 +30,7 @@ struct import_print {
 struct import_view import_print_view(struct import_print *print);
 /* Print the notices that were added since the last call. */
 void import_print_notices(struct import_print *print, struct import *import);
+/* Say how many stale cells were not imported, if any. */
+void import_print_kept_count(uint64_t count);
 
 #endif

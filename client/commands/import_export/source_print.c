@@ -6,6 +6,7 @@
 
 #include "client/commands/import_export/import_ask.h"
 #include "client/commands/import_export/import_hints.h"
+#include "client/commands/import_export/import_print.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -168,6 +169,8 @@ static void print_success(const struct options *options, const struct source_run
             "%" PRIu64
             " %s edited or removed on this node. To restore the list's values, add --again",
             differing, words_plural(differing, "member was", "members were"));
+    if (!run->dry)
+        import_print_kept_count(counts->kept);
     if (run->pass.number != 0)
         print_line("this is import %" PRIu64 ". To undo it, run: %s import undo %" PRIu64,
                    run->pass.number, options->program, run->pass.number);
@@ -190,13 +193,13 @@ static json_t *describe_run(const struct source_run *run)
                                                  : "imported";
 
     return json_pack(
-        "{s:s, s:s?, s:I, s:I, s:I, s:I, s:I, s:o?, s:I}", "outcome", outcome, "cause",
+        "{s:s, s:s?, s:I, s:I, s:I, s:I, s:I, s:o?, s:I, s:I}", "outcome", outcome, "cause",
         run->stop == STOP_NONE ? NULL : source_stop_words(run->stop)->name, "added",
         (json_int_t)changes->added, "changed", (json_int_t)changes->changed, "lapsed",
         (json_int_t)changes->lapsed, "rejected", (json_int_t)counts->rejected, "missing",
         (json_int_t)counts->absent, "import_id",
         run->pass.number == 0 ? NULL : json_integer((json_int_t)run->pass.number), "removed",
-        (json_int_t)changes->removed);
+        (json_int_t)changes->removed, "kept", (json_int_t)counts->kept);
 }
 
 static void report_stop(const struct options *options, const struct source_run *run)

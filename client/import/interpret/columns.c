@@ -255,3 +255,10 @@ struct slice columns_cell(const struct csv_row *row, size_t column)
 {
     return column < row->count ? columns_text(row->cells[column]) : SLICE_NONE;
 }
+
+const char *columns_label(const struct import_columns *columns, size_t column)
+{
+    const struct import_column *known = &columns->column[column];
+
+    return known->label[0] != '\0' ? known->label : known->name;
+}

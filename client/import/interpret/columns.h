@@ -95,5 +95,7 @@ size_t columns_of_field(const struct import_columns *columns, const char *field)
 /* Return a cell's text, passed through csv_restore() and trimmed.  The text is empty if the row
  * has no such cell. */
 struct slice columns_cell(const struct csv_row *row, size_t column);
+/* Return the file's name for a column. */
+const char *columns_label(const struct import_columns *columns, size_t column);
 
 #endif

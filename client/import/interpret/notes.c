@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/base/language.h"
+#include "client/import/languages/page_headings.h"
 #include "client/output/json.h"
 #include "proto/base/words.h"
 #include "proto/members/application.h"
@@ -14,12 +15,16 @@ void note_columns(struct import *import)
 {
     const struct import_columns *columns = &import->columns;
     const bool is_linked_export = columns_place(columns, HQ_VERSION_FIELD) != COLUMN_NONE;
+    const bool is_from_pages =
+        page_headings_language(csv_reader_header(import->reader)) != NULL;
 
     for (size_t i = 0; i < columns->count; i++) {
         const struct import_column *column = &columns->column[i];
         const char *meant;
 
-        if (column_is_daemons(column->folded))
+        /* The web UI's export has a hidden "updated". */
+        if (column_is_daemons(column->folded) &&
+            !(is_from_pages && strcmp(column->folded, "updated") == 0))
             notices_add(&import->notices, 0, column->header, "column-not-read",
                         "column %s is ignored because chapterd sets this field automatically",
                         column->name);

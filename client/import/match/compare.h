@@ -28,6 +28,7 @@ struct candidate {
     bool mirrored;
     bool rivaled;
     bool active;
+    bool recovered;
     bool waiting;      /* existing_is_waiting(): the daemon asks about a near match */
     bool organization; /* set only if the names differ */
     bool family_first; /* the part of the name that stays may be the family name */

@@ -53,6 +53,7 @@ static enum exit_code load_reserved_names(struct import *import)
     import->members.has_old_marks = !slice_is_text(field, MIRRORED_FIELD);
     (void)mp_map_get_uint(reply, "year_ends", &import->year_ends);
     import->has_chapter_view = mp_map_get(reply, "own").size != 0;
+    import->has_edit_notes = mp_map_get(reply, "edit_notes").size != 0;
     mp_reader_init(&reader, mp_map_get(reply, "applications"));
     import->chapters.unused = !mp_read_bool(&reader) && reader.status == OK;
     return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;

@@ -36,13 +36,17 @@ enum status match_keys_of(const struct import_columns *columns, const struct csv
 }
 
 bool match_traits_of(const struct import_columns *columns, const struct csv_row *row,
-                     struct traits *out_traits)
+                     struct row_keys *keys)
 {
-    out_traits->term_start =
+    keys->trait_cells[TRAIT_PHONE] = columns_cell(row, columns->phone);
+    keys->trait_cells[TRAIT_JOINED] = columns_cell(row, columns->joined);
+    keys->trait_cells[TRAIT_CITY] = columns_cell(row, columns->city);
+    keys->traits.term_start =
         columns->joined != COLUMN_NONE && columns->column[columns->joined].fill_only;
-    return traits_set(out_traits, TRAIT_PHONE, columns_cell(row, columns->phone)) &&
-           traits_set(out_traits, TRAIT_JOINED, columns_cell(row, columns->joined)) &&
-           traits_set(out_traits, TRAIT_CITY, columns_cell(row, columns->city));
+    for (int trait = 0; trait < TRAIT_COUNT; trait++)
+        if (!traits_set(&keys->traits, (enum trait)trait, keys->trait_cells[trait]))
+            return false;
+    return true;
 }
 
 /* --- verdicts ----------------------------------------------------------------------------- */

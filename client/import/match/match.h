@@ -16,7 +16,7 @@ enum status match_keys_of(const struct import_columns *columns, const struct csv
                           struct row_keys *out_keys) MUST_CHECK;
 /* Extract a row's traits.  Return false only if memory runs out. */
 bool match_traits_of(const struct import_columns *columns, const struct csv_row *row,
-                     struct traits *out_traits) MUST_CHECK;
+                     struct row_keys *keys) MUST_CHECK;
 
 enum match_result { MATCH_NONE, MATCH_MEMBER, MATCH_REJECT };
 /* The reason for rejecting a duplicate again when a rejects file is imported. */

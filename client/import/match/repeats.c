@@ -328,8 +328,7 @@ static enum status identify(const struct repeats *repeats, bool successive,
     if (match_keys_of(columns, one, &a) != OK || match_keys_of(columns, other, &b) != OK ||
         a.has_id || b.has_id)
         return OK;
-    if (!match_traits_of(columns, one, &a.traits) ||
-        !match_traits_of(columns, other, &b.traits))
+    if (!match_traits_of(columns, one, &a) || !match_traits_of(columns, other, &b))
         return NO_MEMORY;
     likeness = traits_compare(&a.traits, &b.traits);
     names = names_compare(a.name, b.name);

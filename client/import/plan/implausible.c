@@ -285,8 +285,8 @@ static void ask_restored(struct import *import)
 {
     const struct import_counts *counts = &import->counts;
 
-    if (import->nameless != 0 && counts->added != 0 && is_open(import, "restored-nameless")) {
-        questions_add(&import->questions, "restored-nameless", SLICE_NONE,
+    if (import->nameless != 0 && counts->added != 0 && is_open(import, IMPLAUSIBLE_NAMELESS)) {
+        questions_add(&import->questions, IMPLAUSIBLE_NAMELESS, SLICE_NONE,
                       "A restore has left members without a name or an e-mail address, and the "
                       "file may add the same people again. Enter both first, or remove those "
                       "members if the file has them. Members concerned: %" PRIu64

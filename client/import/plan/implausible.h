@@ -11,6 +11,7 @@
 
 /* Accepting this question also lets the rows shorten memberships (plan.h). */
 #define IMPLAUSIBLE_MOST_LAPSE "most-lapse"
+#define IMPLAUSIBLE_NAMELESS "restored-nameless"
 
 enum symptom {
     SYMPTOM_NUMBER,  /* the member number disagrees with the stored one */

@@ -202,7 +202,7 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
             plan->unknown_class = true;
             return true;
         }
-        reject(plan, column->label[0] == '\0' ? column->name : column->label, objection);
+        reject(plan, columns_label(columns, at), objection);
         plan->unknown_class = column->classes != NULL;
         plan->unknown_chapter = check_chapters(column, text) == NOT_FOUND;
         plan->unknown_word = plan->unknown_class || plan->unknown_chapter ||

@@ -34,7 +34,7 @@ struct plan_change {
 };
 
 struct plan {
-    /* The caller sets the first eleven. */
+    /* The caller sets the first twelve. */
     struct statuses statuses;
     bool may_join_later;     /* a later date may replace the join date */
     enum record_age age;     /* of the row */
@@ -45,7 +45,8 @@ struct plan {
     bool end_withdrawn;      /* the stored end date no longer holds, even if the row has none */
     bool status_as_new;      /* the member gets the status that a new member would get */
     bool enters;             /* the row enters a waiting applicant from HQ as a member */
-    bool repeats[CSV_COLUMNS_MAX]; /* cells that change nothing (linked.h, unpaid.h) */
+    bool repeats[CSV_COLUMNS_MAX]; /* cells that change nothing (linked.h, stale.h, unpaid.h) */
+    bool from_export;              /* the row may hold an edit (stale.h) */
 
     bool mirrors;     /* the row is from a mirrored list */
     bool kept_joined; /* the row's join date is ignored, because it is later */

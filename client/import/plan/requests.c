@@ -214,6 +214,11 @@ static enum need need_of(const struct precheck *precheck, enum request_sort sort
     return !watched ? NEED_NOTHING : plain_addition ? NEED_SCREENING : NEED_IDENTITY;
 }
 
+static const char *op_of(const struct plan *plan)
+{
+    return plan->mirrors ? "mirror" : plan->from_export ? "export" : "put";
+}
+
 enum status requests_add(struct import_requests *requests, uint64_t line,
                          enum request_sort sort, const uint8_t *id,
                          const struct import_columns *columns, const struct plan *plan)
@@ -234,7 +239,7 @@ enum status requests_add(struct import_requests *requests, uint64_t line,
     writer = begin(requests, id == NULL ? 2 : 3);
     write_fields(writer, columns, plan,
                  need == NEED_EVERYTHING ? NULL : requests->precheck.watched, NULL);
-    end(writer, id, need == NEED_SCREENING ? "screen" : plan->mirrors ? "mirror" : "put");
+    end(writer, id, need == NEED_SCREENING ? "screen" : op_of(plan));
     return keep(requests, line, sort, id);
 }
 

@@ -179,7 +179,8 @@ static void ask_hidden_columns(struct import *import, const struct sheet_head *h
 
         if (!findings->hidden_values[i] || head->holds[i] == HOLDS_NOTHING || label.size == 0)
             continue;
-        if (findings->hidden_columns_answer != SHEET_SKIP && application_sets_field(label))
+        if (findings->hidden_columns_answer != SHEET_SKIP &&
+            (application_sets_field(label) || slice_is_text(label, "updated")))
             continue; /* the web UI's export hides these */
         if (findings->hidden_columns_answer == SHEET_SKIP)
             notices_add(&import->notices, 0, NULL, "hidden-column",

@@ -4,6 +4,9 @@
  * The draft outlives the import page, so the user can look something up elsewhere and come back.
  * It is held in memory only, because it contains personal data. */
 
+/* The answer that imports stale cells too.  It is sent while choices.replace is set. */
+export const REPLACE_EDITS = "accept = reverts-edit";
+
 let draft = null;
 
 addEventListener("beforeunload", (event) => draft !== null && event.preventDefault());

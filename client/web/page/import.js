@@ -6,8 +6,9 @@
 import { drawColumns, drawCountries } from "./columns.js";
 import { openDialog } from "./dialog.js";
 import { busy, button, el, fill, replace } from "./dom.js";
-import { currentDraft, discardDraft } from "./draft.js";
-import { drawNotes, drawWarnings, revertCount } from "./import_notices.js";
+import { REPLACE_EDITS, currentDraft, discardDraft } from "./draft.js";
+import { drawEdits, drawKept, revertCount } from "./import_edits.js";
+import { drawNotes, drawWarnings } from "./import_notices.js";
 import { _, n_, number } from "./language.js";
 import { action, say, trouble } from "./message.js";
 import { heading, save } from "./pieces.js";
@@ -32,9 +33,8 @@ function importLabel({ added, changed, doubtful, read }, waits) {
 
 const confirmReverts = (count) => openDialog({
     title: _("Overwrite newer changes?"),
-    content: el("p", {}, fill(n_("{count} member was changed here after this file was saved. The import puts the"
-        + " older values back.", "{count} members were changed here after this file was saved. The import puts the"
-        + " older values back.", count), { count: number(count) })),
+    content: el("p", {}, fill(n_("{count} member has values that may be newer than the file's. The import replaces them.",
+        "{count} members have values that may be newer than the file's. The import replaces them.", count), { count: number(count) })),
     confirm: _("Overwrite and import"),
     danger: true,
 });
@@ -47,7 +47,9 @@ class Preview {
     }
 
     send(more = {}) {
-        return sendList(this.draft.bytes, { ...this.choices, ...more });
+        const answers = [...this.choices.answers, ...this.choices.replace ? [REPLACE_EDITS] : []];
+
+        return sendList(this.draft.bytes, { ...this.choices, answers, ...more });
     }
 
     /* Read the file with the choices made so far.  Meanwhile the old preview cannot be imported. */
@@ -117,7 +119,7 @@ class Preview {
             el("div", { class: "apart" }, drawSums(picture), el("p", { class: "detail" },
                 hasWork ? _("Nothing has been saved yet.")
                 : waits ? _("Nothing is imported until you answer.") : _("There is nothing to import from this file."))),
-            drawQuestions(this, picture), drawWarnings(this, picture),
+            drawQuestions(this, picture), drawWarnings(this, picture), drawEdits(this, picture),
             drawRejected(picture, this.drawSaveRejects()), hasWork && drawWaiting(picture),
             drawChanged(picture), drawAdded(picture), drawDoubtful(picture), drawTotals(picture.preview.totals),
             drawNotes(picture), drawAnswers(this, picture), drawColumns(this, picture),
@@ -136,7 +138,7 @@ class Preview {
                el("div", {}, el("h2", { tabindex: "-1" }, picture.import === 0 ? _("Nothing was changed.")
                    : fill(_("{file} was imported"), { file: this.draft.name })), drawSums(picture)),
                el("a", { href: "#/members", class: "button main" }, _("Show the members"))),
-            drawRejected(picture, this.drawSaveRejects()),
+            drawRejected(picture, this.drawSaveRejects()), drawKept(picture),
             drawWaiting(picture, _("These rows were left out. Import the file again and answer the questions.")));
     }
 

@@ -2,6 +2,7 @@
 /* import_notices.js - Show the importer's notices: warnings above the rows, and the rest below. */
 import { button, el, fill } from "./dom.js";
 import { fieldName, withoutLinkFields } from "./fields.js";
+import { drawRecovered, isKeptCell } from "./import_edits.js";
 import { _, language, n_, number } from "./language.js";
 import { warnings } from "./written.js";
 
@@ -10,7 +11,7 @@ const SHOWN = 3; /* notices of one kind, before the others are folded */
 /* Notices that the page shows in another way, or that ask nothing of the user. */
 const shownElsewhere = new Set(["encoding-guessed", "columns-read", "column-kept", "column-not-read", "country-read",
                                 "map-remembered", "reviews-wait", "reverts-edit", "sheet-chosen",
-                                "category-unknown", "status-empty"]);
+                                "category-unknown", "status-empty", "replaces-recovered"]);
 /* Notices that only explain.  Any other one is a warning, so that a new kind is not missed. */
 const harmless = new Set(["names-joined", "names-turned", "dates-decided", "date-completed", "calendar-read",
                           "text-repaired", "matched-by-name", "column-shortened", "joined-kept",
@@ -24,10 +25,10 @@ const texts = {
     "calendar-remembered": _("The dates are not read in the Gregorian calendar, because of an earlier answer."
       + " You can change it under \"Your answers\"."),
     "joined-kept": _("The file has a later date in \"Member since\". The earlier date is kept."),
+    "rejoins": _("This person had left, and the row makes them an active member again. If that is wrong, correct the row"
+      + " or delete it."),
     "renewal-kept": _("This row seems older than a renewal. The renewal is kept."),
 };
-
-export const revertCount = (picture) => picture.notice_counts["reverts-edit"] ?? 0;
 
 const listOf = (items) => new Intl.ListFormat(language).formatToParts(items)
     .map(({ type, value }) => type === "element" ? el("bdi", { class: "who" }, value) : value);
@@ -37,8 +38,7 @@ const moreOf = (count) => fill(n_("and {count} more row", "and {count} more rows
 const textOf = ({ code, text }) => texts[code] ?? text;
 
 /* Notices of one kind with the same text become one line, which names their rows. */
-function drawKind(picture, code, notices) {
-    const total = picture.notice_counts[code];
+function drawKind(total, notices) {
     const drawText = (notice) => el("span", { class: "sentence" }, textOf(notice));
     const drawPlace = ({ row, name }) =>
         [fill(_("Row {line}"), { line: number(row) }), name ? [" · ", el("bdi", {}, name)] : null];
@@ -62,24 +62,15 @@ function drawKind(picture, code, notices) {
         notices.slice(SHOWN).map(drawOne)))];
 }
 
+/* The kept cells have their own table.  Some share a code with other notices. */
 function drawNotices(picture, isWanted) {
     const codes = Object.keys(picture.notice_counts).filter((code) => !shownElsewhere.has(code) && isWanted(code));
 
-    return codes.map((code) => drawKind(picture, code, picture.notices.filter((notice) => notice.code === code)));
-}
+    return codes.flatMap((code) => {
+        const notices = picture.notices.filter((notice) => notice.code === code && !isKeptCell(notice));
 
-function drawReverts(list, picture) {
-    const count = revertCount(picture);
-    const onchange = (event) => list.choose({ fill: event.target.checked }, "#fill");
-
-    return (count > 0 || list.choices.fill === true) && el("div", { class: "card question reverts" },
-        el("p", {}, el("strong", {}, count === 0 ? _("The values that are stored here are kept.")
-            : fill(n_("This file would overwrite newer changes to {count} member.",
-                      "This file would overwrite newer changes to {count} members.", count),
-                   { count: number(count) }))),
-        el("label", { class: "choice" },
-           el("input", { type: "checkbox", id: "fill", checked: list.choices.fill, onchange }),
-           _("Keep what is stored here: only add new members and fill in empty fields")));
+        return notices.length > 0 ? [drawKind(picture.notice_counts[code] - (picture.kept_counts[code] ?? 0), notices)] : [];
+    });
 }
 
 function drawColumnFindings(picture) {
@@ -110,7 +101,7 @@ function drawColumnFindings(picture) {
 export function drawWarnings(list, picture) {
     const findings = [...drawColumnFindings(picture), ...drawNotices(picture, (code) => !harmless.has(code))];
 
-    return [drawReverts(list, picture), findings.length > 0 &&
+    return [drawRecovered(list, picture), findings.length > 0 &&
         el("section", { class: "card question warnings", "aria-label": _("Warnings") },
            el("ul", { class: "findings" }, findings))];
 }

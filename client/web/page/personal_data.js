@@ -49,6 +49,7 @@ const otherTexts = {
     person: _("A fingerprint of the e-mail address is kept, so that each person is counted only once."),
     erased: _("A fingerprint shows that an erased membership had the same e-mail address or member number."),
     gone: _("Codes derived from the name, the e-mail address and the member number keep a list from adding this record again."),
+    edits: _("Codes derived from former values keep an outdated list from undoing changes."),
     provisional: _("The membership was marked as lapsed for a count date. This is undone if the count was made too early."),
     offered: _("Another chapter or headquarters sent a copy of this record back after a recovery."),
     incomplete: _("Only the most recent names, e-mail addresses and member numbers were compared with other records."),
@@ -146,7 +147,7 @@ function fileOf(article) {
 /* --- the page --- */
 
 function drawAdvice(report) {
-    const mayBeOthers = ["offices", "reviews", "other"].some((key) => report[key].length > 0);
+    const mayBeOthers = ["offices", "reviews", "other"].some((key) => report[key].some(({ kind }) => kind !== "edits"));
 
     return el("div", { class: "screen-only" },
         el("p", { class: "lead" }, _("This is everything that the database holds about this person. Read it before you send it to them.")),

@@ -7,6 +7,7 @@ import { className } from "./classes.js";
 import { drawRowCount, mapLine, meanings } from "./columns.js";
 import { busy, button, el, fillText } from "./dom.js";
 import { kinds, statuses } from "./fields.js";
+import { REPLACE_EDITS } from "./draft.js";
 import { _, countries, country } from "./language.js";
 
 const BUTTONS_MAX = 4; /* more choices become a list */
@@ -162,7 +163,8 @@ function describe(list, line) {
 
 /* List the map in use, including remembered lines.  Removing a line asks its question again. */
 export function drawAnswers(list, picture) {
-    const lines = picture.map ?? [...list.choices.map ?? [], ...list.choices.answers];
+    const lines = (picture.map ?? [...list.choices.map ?? [], ...list.choices.answers])
+        .filter((line) => line !== REPLACE_EDITS); /* it has its own box */
     const drawAnswer = (line) => el("li", {}, el("span", {}, describe(list, line)), el("button", {
         type: "button", class: "quiet",
         "aria-label": fillText(_("Reset: {answer}"), { answer: describe(list, line) }),

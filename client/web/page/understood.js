@@ -14,8 +14,8 @@ const COUNTRIES_SHOWN = 5;
 const rowsOf = (picture, action) => picture.rows.filter((row) => row.action === action);
 const acceptedRows = (picture, action) =>
     rowsOf(picture, action).filter((row) => !picture.refused.some(({ line }) => line === row.line));
-const lineColumn = [_("Row"), (row) => number(row.row), "line"];
-const nameColumn = [_("Name"), (row) => el("bdi", {}, row.name)];
+export const lineColumn = [_("Row"), (row) => number(row.row), "line"];
+export const nameColumn = [_("Name"), (row) => el("bdi", {}, row.name)];
 const reasonColumn = [_("Reason"), (row) => el("span", { class: "sentence" }, row.reason), "long"];
 
 /* A row that waits for an answer is no error, unless the page has no question to ask. */
@@ -44,7 +44,7 @@ export function drawSums(picture) {
 }
 
 /* Draw the first few rows, and the others that the server has sent on request. */
-function drawRows({ look, title, hint, tool }, columns, rows, total) {
+export function drawRows({ look, title, hint, tool }, columns, rows, total) {
     const body = el("div", {});
     const show = (count) => replace(body, table(title, columns, rows.slice(0, count), { download: false }),
         total > count && el("p", { class: "detail more" },

@@ -75,7 +75,7 @@ static void read_keys(const struct import_columns *columns, const struct csv_row
                       struct row_keys *out_keys)
 {
     assert_int_equal(match_keys_of(columns, row, out_keys), OK);
-    assert_true(match_traits_of(columns, row, &out_keys->traits));
+    assert_true(match_traits_of(columns, row, out_keys));
 }
 
 static void add_row(struct import_join *join, const struct import_columns *columns,

@@ -1,0 +1,282 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The rule about stale cells must not hold back a true change.  Each of its limits has stories,
+and some of them guard the other side: what the rule protects must stay."""
+
+from api import api_of, equal
+from federation import main
+from sheet_story import NEXT, THIS, cases, ctl, kept, load, story, warnings, write
+
+TREASURER = {"without": ["phone", "status"], "more": "Bank"}
+
+
+# --- 1. A file of changes
+
+
+@story
+def test_an_export_gets_a_new_value(c):
+    c.sheet()
+    c.edit("city=Brest")
+    equal(warnings(load(c.node, c.export(city="Laval"))), [])
+    c.has(city="Laval")
+
+
+@story
+def test_an_export_takes_a_renewal_back(c):
+    c.sheet()
+    c.renew()
+    load(c.node, c.export(expires=THIS))
+    c.has(expires=THIS)
+
+
+@story
+def test_yesterdays_export_repairs_edits(c):
+    c.sheet()
+    saved = c.export()
+    c.edit("city=X", "phone=")
+    equal(warnings(load(c.node, saved, days_old=1)), ["reverts-edit"])
+    c.has(city="Nantes", phone=c.people[0]["phone"])
+
+
+@story
+def test_renewed_while_a_listing_is_open(c):
+    c.sheet()
+    saved = c.export("seq", city="Laval")
+    c.renew()
+    load(c.node, saved)
+    c.has(city="Laval", expires=NEXT)
+
+
+@story
+def test_a_script_reinstates(c):
+    c.sheet()
+    for _ in range(2):
+        c.edit("status=suspended")
+        load(c.node, [{"external_id": "1001", "name": c.name, "status": "active"}])
+        c.has(status="active")
+
+
+@story
+def test_renewed_in_an_export(c):
+    c.sheet()
+    load(c.node, c.export(expires=NEXT))
+    equal(warnings(c.sheet()), ["renewal-kept"])
+    c.has(expires=NEXT)
+
+
+@story
+def test_an_export_is_undone(c):
+    c.sheet()
+    c.node.ctl("import", "undo", str(load(c.node, c.export(city="Brest"))["import_id"]))
+    for city in "Brest", "Nantes":
+        c.sheet(city=city)
+        c.has(city=city)
+
+
+@story
+def test_the_sheet_repairs_an_older_export(c):
+    c.sheet()
+    saved = c.export()
+    c.sheet(city="Brest", expires=NEXT)
+    load(c.node, saved)
+    c.sheet(city="Brest", expires=NEXT)
+    c.has(city="Brest", expires=NEXT)
+
+
+# --- 2. An edit that is taken back
+
+
+@story
+def test_a_mistaken_renewal_and_then_a_true_one(c):
+    c.sheet()
+    c.renew()
+    c.edit("expires=" + THIS)
+    equal(warnings(c.sheet(expires=NEXT)), [])
+    c.has(expires=NEXT)
+
+
+@story
+def test_an_edit_is_taken_back_after_the_sheet_has_followed(c):
+    c.sheet()
+    c.edit("city=Brest")
+    c.sheet(city="Brest")
+    c.edit("city=Nantes")
+    c.sheet(city="Brest")
+    c.has(city="Nantes")
+
+
+# --- 3. A dropped row
+
+
+@story
+def test_a_row_is_deleted_and_comes_back(c):
+    c.sheet()
+    c.edit("status=left")
+    c.sheet(first=1)
+    equal(warnings(c.sheet()), ["rejoins"])
+    c.has(status="active")
+
+
+@story
+def test_a_short_version_of_the_sheet_drops_nobody(c):
+    c.sheet()
+    c.edit("status=left")
+    c.sheet(first=8)
+    c.sheet()
+    c.has(status="left")
+
+
+# --- 4. A new header
+
+
+@story
+def test_she_moves_back(c):
+    c.sheet()
+    c.edit("city=Brest")
+    c.sheet(city="Brest")
+    equal(warnings(c.sheet()), [])
+    c.has(city="Nantes")
+
+
+@story
+def test_she_moves_back_when_the_sheet_gains_a_column(c):
+    c.sheet()
+    c.edit("city=Brest")
+    c.sheet(city="Brest")
+    equal(warnings(c.sheet(more="Receipt")), [])
+    c.has(city="Nantes")
+
+
+@story
+def test_she_moves_back_long_after_the_new_column(c):
+    c.sheet()
+    c.edit("city=Brest")
+    c.sheet(city="Brest")
+    c.sheet(city="Brest", more="Receipt")
+    c.sheet(more="Receipt")
+    c.has(city="Nantes")
+
+
+@story
+def test_a_new_column_makes_no_old_cell_true(c):
+    c.sheet()
+    c.edit("city=Brest")
+    c.sheet(more="Receipt")
+    c.has(city="Brest")
+
+
+@story
+def test_two_sheets_and_an_edit(c):
+    c.sheet()
+    c.sheet(**TREASURER)
+    c.edit("email=new@example.net")
+    c.sheet(email="new@example.net")
+    equal(kept(c.sheet(**TREASURER)), [(2, "email", c.email, "new@example.net")])
+    c.has(email="new@example.net")
+
+
+# --- 5. A late return
+
+
+@story
+def test_she_resigns_and_pays_next_year(c):
+    c.sheet()
+    c.edit("status=left")
+    c.node.federation.pass_to("2032-01-10 12:00")
+    c.people = [{**x, "expires": NEXT} for x in c.people]
+    equal(warnings(c.sheet(more="Receipt")), ["rejoins", "reverts-edit"])
+    c.has(status="active", expires=NEXT)
+
+
+@story
+def test_she_pays_and_dies(c):
+    c.sheet()
+    c.edit("status=left")
+    for day in "2031-03-25", "2031-09-25":
+        c.node.federation.pass_to(day + " 12:00")
+        c.sheet(expires=NEXT)
+        c.has(status="left")
+
+
+# --- Changes that need no limit
+
+
+@story
+def test_a_typing_error_is_corrected_twice(c):
+    c.sheet(city="Qimper")
+    c.edit("city=Quimpre")
+    equal(warnings(c.sheet(city="Quimper")), ["reverts-edit"])
+    c.has(city="Quimper")
+
+
+@story
+def test_a_column_of_the_second_sheet_is_left_out(c):
+    c.sheet()
+    c.sheet("--answer", "nothing = E-mail", **TREASURER)
+    c.sheet(email="new@example.net")
+    c.sheet(**TREASURER)
+    c.has(email="new@example.net")
+
+
+@story
+def test_a_good_sheet_repairs_a_bad_one(c):
+    c.sheet()
+    c.sheet(email="old@example.net", **TREASURER)
+    c.sheet()
+    c.has(email=c.email)
+
+
+@story
+def test_a_failed_payment_is_repeated(c):
+    c.sheet()
+    with api_of(c.node) as api:
+        api.expect(200, "PUT", "/members/by-external-id/1001", {"status": "lapsed"})
+    equal(kept(c.sheet(expires=NEXT)), [])
+    c.has(status="active", expires=NEXT)
+
+
+@story
+def test_the_familys_address_passes_on(c):
+    c.sheet(without=["external_id"])
+    c.edit("email=own@example.net")
+    brother = {"Name": "Paul " + c.name.split()[1], "E-mail": c.email, "Paid until": NEXT}
+    equal(load(c.node, [brother])["added"], 1)
+    c.has(email="own@example.net", expires=THIS)
+
+
+@story
+def test_lifetime_in_the_wrong_row(c):
+    c.sheet()
+    c.sheet(expires="lifetime")
+    c.sheet()
+    c.has(expires=THIS)
+
+
+@story
+def test_lifetime_is_corrected_by_hand(c):
+    c.sheet(expires="lifetime")
+    c.edit("expires=" + THIS)
+    equal(kept(c.sheet(expires="lifetime")), [(2, "expires", "lifetime", THIS)])
+    c.has(expires=THIS)
+
+
+@story
+def test_a_doubtful_date_is_emptied(c):
+    c.sheet(expires="2041-12-31")
+    c.edit("expires=")
+    c.sheet(expires="2041-12-31")
+    c.has(expires=None)
+    c.sheet()
+    c.has(expires=THIS)
+
+
+@story
+def test_a_dry_run_agrees_with_nothing(c):
+    c.sheet()
+    c.edit("city=Brest")
+    ctl(c.node, "import", write(c.node, c.rows(city="Brest")))
+    c.sheet()
+    c.has(city="Brest")
+
+
+if __name__ == "__main__":
+    main(*cases(globals()))
