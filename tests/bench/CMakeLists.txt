@@ -20,6 +20,9 @@ chapterd_register_test(e2e_edits_bench "e2e;slow"
 chapterd_register_test(e2e_dry_run_bench "e2e;slow"
     /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/dry_run.py ${CMAKE_BINARY_DIR}/bin
     ${CMAKE_BINARY_DIR}/bin --rows 300 --runs 1 --layouts standard windows-1252)
+chapterd_register_test(e2e_imports_bench "e2e;slow"
+    /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/imports.py ${CMAKE_BINARY_DIR}/bin
+    ${CMAKE_BINARY_DIR}/bin --rows 300 --runs 1)
 chapterd_register_test(e2e_applications_bench "e2e;slow"
     /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/applications.py --people 1500 --chapters 2)
 chapterd_register_test(e2e_year_bench "e2e;slow"
