@@ -12,6 +12,8 @@
 #define NOTICE_TEXT_SIZE 1024 /* a longer text is truncated */
 /* This notice is only for programs.  People get the question "empty-cells", or the preview. */
 #define NOTICE_STATUS_EMPTY "status-empty"
+/* A sparse list can have this notice in every row. */
+#define NOTICE_EMPTY_KEPT "empty-kept"
 
 /* A zeroed struct is empty. */
 struct notices {

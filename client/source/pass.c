@@ -124,7 +124,8 @@ static void note_result(void *context, struct import *import)
     pass->doubts_list = import->doubts_list;
     pass->erased_unknown = import->erased_unknown;
     while (notices_next(&import->notices, &offset, &notice) == OK)
-        if (has_room(pass, "notices"))
+        if (has_room(pass, "notices") && (import->notices.count <= PASS_LISTED_MAX ||
+                                          strcmp(notice.code, NOTICE_EMPTY_KEPT) != 0))
             list(pass, "notices", totals_describe_notice(import, &notice));
 }
 

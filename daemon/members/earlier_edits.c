@@ -93,9 +93,10 @@ static enum status read_step(struct store_txn *txn, const struct step *step,
     return history_read(stored.value, out_entry) ? OK : STORE_DAMAGED;
 }
 
-/* `next` is the member's following step, or NULL.  A member who has gone gets no note. */
+/* `next` is the member's following step, or NULL.  A member who has gone gets no note.
+ * Noting the edits up to `noted_s` again would cancel the agreements with them. */
 static enum status note_step(struct node *node, const struct step *step,
-                             const struct step *next)
+                             const struct step *next, uint64_t noted_s)
 {
     struct store_txn *txn = &node->turn->txn;
     struct history_entry edit, later;
@@ -107,13 +108,23 @@ static enum status note_step(struct node *node, const struct step *step,
     if ((status = read_step(txn, step, &edit, &time_s)) != OK ||
         (next != NULL && (status = read_step(txn, next, &later, &later_s)) != OK))
         return status;
-    return edit_notes_add(txn, step->id, edit.before, later.before, time_s);
+    return time_s > noted_s ? edit_notes_add(txn, step->id, edit.before, later.before, time_s)
+                            : OK;
+}
+
+static uint64_t last_noted_s(struct store_txn *txn, const uint8_t id[ID_SIZE])
+{
+    struct replaced note;
+
+    replaced_read(id, edit_notes_get(txn, id), &note);
+    return note.edited_s;
 }
 
 static enum status read_history(struct node *node)
 {
     CLEANUP(steps_done) struct steps steps = { 0 };
     enum status status = find_steps(&node->turn->txn, &steps);
+    uint64_t noted_s = 0;
 
     if (steps.count > 0)
         qsort(steps.list, steps.count, sizeof *steps.list, compare_steps);
@@ -121,8 +132,10 @@ static enum status read_history(struct node *node)
         const struct step *step = &steps.list[i];
         const bool is_last = i + 1 == steps.count || memcmp(step->id, step[1].id, ID_SIZE) != 0;
 
+        if (i == 0 || memcmp(step->id, step[-1].id, ID_SIZE) != 0)
+            noted_s = last_noted_s(&node->turn->txn, step->id);
         if (step->is_edit)
-            status = note_step(node, step, is_last ? NULL : step + 1);
+            status = note_step(node, step, is_last ? NULL : step + 1, noted_s);
     }
     return status;
 }

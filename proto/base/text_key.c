@@ -287,3 +287,15 @@ bool text_key_name(struct slice name, uint64_t *out_key)
 {
     return text_key_name_under(secret(), name, out_key);
 }
+
+struct slice text_cut_number(struct slice text)
+{
+    size_t start = 0;
+
+    while (start < text.size && (text.data[start] == '0' || text.data[start] == '+'))
+        start++;
+    for (size_t i = start; i < text.size; i++)
+        if (strchr("0123456789 .-/()", text.data[i]) == NULL)
+            return SLICE_NONE;
+    return start == 0 ? SLICE_NONE : slice_of(text.data + start, text.size - start);
+}

@@ -12,6 +12,10 @@
 
 /* Remove Unicode white space from both ends of text, which must be valid UTF-8. */
 struct slice text_trim(struct slice text);
+/* A spreadsheet that takes a phone or member number for a figure drops its leading zeros, its
+ * plus sign and its separators.  Return what follows the zeros and the sign of such a number,
+ * or an empty slice for any other text. */
+struct slice text_cut_number(struct slice text);
 
 /* A hash with a secret per-process key, so that an attacker cannot construct collisions. */
 struct text_key {

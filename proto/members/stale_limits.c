@@ -23,16 +23,17 @@ bool stale_limit_file_of_changes(const struct stale_file *file, enum stale_copy 
 /* 2. An edit that takes back an edit notes nothing, unless a list has agreed in between.  No
  * list had the mistaken value, so a list that brings it later reports a real change. */
 bool stale_limit_edit_taken_back(const struct replaced *note, struct slice field,
-                                 struct slice now)
+                                 struct slice old, struct slice now)
 {
-    return replaced_is_unseen(note, field, now);
+    return replaced_is_unseen(note, field, now, old);
 }
 
 /* 3. A list that has dropped an inactive member agrees with that status.  Many secretaries
- * delete the rows of those who leave, so a new row means that the member has returned. */
-bool stale_limit_row_dropped(const struct stale_file *file, bool active)
+ * delete the rows of those who leave, so a new row means that the member has returned.  A
+ * file that lacks over a tenth of the active members too may only be filtered or cut off. */
+bool stale_limit_row_dropped(const struct stale_file *file, uint64_t dropped)
 {
-    return !active && !lacks_most_members(file);
+    return dropped * 10 <= file->members && !lacks_most_members(file);
 }
 
 /* 4. A new header takes over the agreements of the most similar list, if it lacks at most one

@@ -24,11 +24,12 @@ enum stale_copy {
 };
 
 bool stale_limit_file_of_changes(const struct stale_file *file, enum stale_copy copy);
-/* `now` is the value that an edit gives the field. */
+/* An edit changes the field from `old` to `now`. */
 bool stale_limit_edit_taken_back(const struct replaced *note, struct slice field,
-                                 struct slice now);
-/* The member has no row in the file. */
-bool stale_limit_row_dropped(const struct stale_file *file, bool active);
+                                 struct slice old, struct slice now);
+/* The file lacks `dropped` of the active members whom a list has had.  The limit applies to the
+ * inactive members without a row. */
+bool stale_limit_row_dropped(const struct stale_file *file, uint64_t dropped);
 /* A file with a new header has `shared` of the `columns` of a known list. */
 bool stale_limit_header_changed(size_t shared, size_t columns);
 /* `end` is the row's end date, if that cell is not stale. */

@@ -3,7 +3,8 @@
 and some of them guard the other side: what the rule protects must stay."""
 
 from api import api_of, equal
-from federation import main
+from federation import check, main
+from questions_test import on_terminal
 from sheet_story import NEXT, THIS, cases, ctl, kept, load, story, warnings, write
 
 TREASURER = {"without": ["phone", "status"], "more": "Bank"}
@@ -35,6 +36,24 @@ def test_yesterdays_export_repairs_edits(c):
     c.edit("city=X", "phone=")
     equal(warnings(load(c.node, saved, days_old=1)), ["reverts-edit"])
     c.has(city="Nantes", phone=c.people[0]["phone"])
+
+
+@story
+def test_an_export_that_undoes_a_shorter_term_warns(c):
+    c.sheet()
+    saved = c.export()
+    c.edit("expires=2031-06-30")
+    equal(warnings(load(c.node, saved)), ["reverts-edit"])
+
+
+@story
+def test_a_dated_export_corrects_its_own_mistake(c):
+    c.sheet()
+    saved = c.export("updated")
+    c.node.federation.pass_to("2031-03-11 12:00")
+    for status in "left", "active":
+        load(c.node, [{**x, "status": status} if x["id"] == c.id else x for x in saved])
+        c.has(status=status)
 
 
 @story
@@ -104,6 +123,15 @@ def test_an_edit_is_taken_back_after_the_sheet_has_followed(c):
     c.has(city="Nantes")
 
 
+@story
+def test_a_lapsed_member_leaves_by_mistake_and_then_really(c):
+    c.sheet(status="lapsed")
+    c.edit("status=left")
+    c.edit("status=lapsed")
+    c.sheet(status="left")
+    c.has(status="left")
+
+
 # --- 3. A dropped row
 
 
@@ -120,9 +148,10 @@ def test_a_row_is_deleted_and_comes_back(c):
 def test_a_short_version_of_the_sheet_drops_nobody(c):
     c.sheet()
     c.edit("status=left")
-    c.sheet(first=8)
-    c.sheet()
-    c.has(status="left")
+    for first in 8, 4:
+        c.sheet(first=first)
+        c.sheet()
+        c.has(status="left")
 
 
 # --- 4. A new header
@@ -153,6 +182,18 @@ def test_she_moves_back_long_after_the_new_column(c):
     c.sheet(city="Brest")
     c.sheet(city="Brest", more="Receipt")
     c.sheet(more="Receipt")
+    c.has(city="Nantes")
+
+
+@story
+def test_she_moves_back_after_an_answer_in_a_dry_run(c):
+    c.sheet()
+    c.edit("city=Brest")
+    c.sheet(city="Brest")
+    rows = [{**row, "Flag": "unsubscribed" if at == 5 else ""} for at, row in enumerate(c.rows())]
+    code, shown = on_terminal(["import", write(c.node, rows)], "own = Flag\n", node=c.node)
+    check(code == 0, shown)
+    load(c.node, rows)
     c.has(city="Nantes")
 
 
@@ -257,6 +298,14 @@ def test_lifetime_is_corrected_by_hand(c):
     c.edit("expires=" + THIS)
     equal(kept(c.sheet(expires="lifetime")), [(2, "expires", "lifetime", THIS)])
     c.has(expires=THIS)
+
+
+@story
+def test_lapsed_beside_an_empty_date(c):
+    c.sheet(without=["expires"])
+    c.edit("expires=" + THIS)
+    c.sheet(expires="", status="lapsed")
+    c.has(status="lapsed")
 
 
 @story

@@ -6,10 +6,9 @@
 
 #define BATCH_SIZE ((size_t)64 * 1024)
 
-/* A source only checks a list that is unchanged, but unlike a dry run it holds the lock. */
 static bool may_agree(const struct import *import)
 {
-    return import->lock->plan != 0 && !import->suspended && import->mode != PLAN_MIRROR;
+    return import->apply && !import->suspended && import->mode != PLAN_MIRROR;
 }
 
 static enum status add(struct import *import, const struct import_member *member,
@@ -67,13 +66,12 @@ enum status agreements_add_row(struct import *import, const struct csv_row *row,
     return status;
 }
 
-enum status agreements_add_absent(struct import *import, const struct import_member *member)
+static enum status add_dropped(struct import *import, const struct import_member *member)
 {
     struct replaced note;
 
-    if (!member->edited || member->line != 0 || member->mentioned ||
-        import->unknown_rejects > 0 || !may_agree(import) ||
-        !stale_limit_row_dropped(&import->edits.file, member->active))
+    if (!member->edited || member->active || member->outdated || member->line != 0 ||
+        member->mentioned)
         return OK;
     const struct slice status = existing_text(member, "status");
 
@@ -82,6 +80,20 @@ enum status agreements_add_absent(struct import *import, const struct import_mem
                          status, status) == CELL_UNEDITED
                ? OK
                : add(import, member, "status", status, false);
+}
+
+enum exit_code agreements_add_dropped(struct import *import)
+{
+    struct import_member member;
+    enum status status = OK;
+    uint64_t number = 0;
+
+    if (!may_agree(import) || import->unknown_rejects > 0 ||
+        !stale_limit_row_dropped(&import->edits.file, import->counts.dropped))
+        return EXIT_OK;
+    while (status == OK && (status = existing_next(&import->members, &number, &member)) == OK)
+        status = add_dropped(import, &member);
+    return status == NOT_FOUND ? EXIT_OK : state_spool_failed(import, status);
 }
 
 static enum exit_code send_batch(struct import *import, const struct mp_writer *items,

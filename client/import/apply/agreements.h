@@ -11,9 +11,8 @@
 /* Collect the agreements of the row in import->plan. */
 enum status agreements_add_row(struct import *import, const struct csv_row *row,
                                const struct import_member *member) MUST_CHECK;
-/* Do the same for a member who may have no row, after all rows have been matched. */
-enum status agreements_add_absent(struct import *import,
-                                  const struct import_member *member) MUST_CHECK;
+/* Do the same for the members without a row, after absent_plan().  Report any failure. */
+enum exit_code agreements_add_dropped(struct import *import) MUST_CHECK;
 /* Report any failure. */
 enum exit_code agreements_send(struct import *import) MUST_CHECK;
 

@@ -2,9 +2,8 @@
 /* alike.c - Compare numbers digit by digit. */
 #include "client/import/match/alike.h"
 
-#include <string.h>
-
 #include "client/import/text.h"
+#include "proto/base/text_key.h"
 
 /* Take the next digit.  Return 0 if there is none. */
 static uint8_t take_digit(struct slice *rest)
@@ -32,15 +31,8 @@ bool same_digits(struct slice a, struct slice b)
 
 bool number_was_cut(struct slice old, struct slice text)
 {
-    const struct slice before = old;
-
     for (size_t i = 0; i < text.size; i++)
         if (!text_is_digit(text.data[i]))
             return false;
-    while (old.size > 0 && (old.data[0] == '0' || old.data[0] == '+'))
-        old = slice_of(old.data + 1, old.size - 1);
-    for (size_t i = 0; i < old.size; i++)
-        if (!text_is_digit(old.data[i]) && strchr(" .-/()", old.data[i]) == NULL)
-            return false;
-    return text.size > 0 && old.size < before.size && same_digits(old, text);
+    return text.size > 0 && same_digits(text_cut_number(old), text);
 }

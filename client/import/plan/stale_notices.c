@@ -80,8 +80,8 @@ static void note_kept(struct import *import, const struct csv_row *row, size_t c
     import->counts.kept++;
     import->counts.warnings += row_dates_is_warning(code);
     notices_add_cell(&import->notices, row->line, label, code, &cell,
-                     "%s was edited here, and stays \"%.*s\". The file still has \"%.*s\"",
-                     label, READING_TEXT(cell.here), READING_TEXT(cell.file));
+                     "%s was edited here, and stays \"%.*s\". The file has \"%.*s\"", label,
+                     READING_TEXT(cell.here), READING_TEXT(cell.file));
 }
 
 /* --- cells that were emptied -------------------------------------------------------------- */
@@ -107,7 +107,7 @@ static void note_emptied(struct import *import, const struct csv_row *row, size_
     char buffer[FIELD_NAME_MAX + 1];
     const char *heading = heading_of(import, column, buffer);
 
-    notices_add(&import->notices, row->line, heading, "empty-kept",
+    notices_add(&import->notices, row->line, heading, NOTICE_EMPTY_KEPT,
                 "the empty cell in \"%s\" deletes nothing, so the member keeps the value. To "
                 "delete it, edit the member",
                 heading);
@@ -119,21 +119,19 @@ static bool may_revert(const struct import *import, const struct plan_change *ch
 {
     const struct import_columns *columns = &import->columns;
     const struct stale_cells *edits = &import->edits;
+    const bool edited = stale_cell_is(import, change->column, STALE_EDITED);
 
     if (edits->copy == COPY_CURRENT && !edits->predates_member)
         return false;
-    if (stale_cell_is(import, change->column, STALE_ADMITTED) && edits->accepted)
+    if (stale_cell_is(import, change->column, STALE_ADMITTED) ||
+        (edited && edits->predates_edit))
         return true;
-    /* A new end date, and the status that follows from it, have their own warnings. */
+    /* A later end date is a renewal, and an earlier one has its own warning. */
     if ((change->column == columns->status || change->column == columns->expires) &&
         member_status_of(change->old) != MEMBER_LEFT &&
         plan_change_of(&import->plan, columns->expires) != NULL)
         return false;
-    if (stale_cell_is(import, change->column, STALE_EDITED) &&
-        (!edits->is_change || edits->predates_edit))
-        return true;
-    return stale_cell_is(import, change->column, STALE_ADMITTED) ||
-           (edits->predates_member && change->old.size > 0);
+    return (edited && !edits->is_change) || (edits->predates_member && change->old.size > 0);
 }
 
 static void note_reverted(struct import *import, const struct csv_row *row,
@@ -183,7 +181,9 @@ void stale_notices_add(struct import *import, const struct csv_row *row,
 {
     if (import->plan.action == PLAN_REJECT)
         return;
-    const bool updates = import->mode == PLAN_UPDATE && import->replans == 0;
+    /* A row without a name, such as an unsubscription, leaves its other cells empty too. */
+    const bool updates = import->mode == PLAN_UPDATE && import->replans == 0 &&
+                         columns_cell(row, import->columns.name).size > 0;
 
     for (size_t i = 0; i < import->columns.count; i++)
         if (import->edits.cells[i] == STALE_KEPT)
