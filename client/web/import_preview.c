@@ -304,6 +304,7 @@ static void on_finished(void *context, struct import *import)
     json_set_count(object, "repeated", counts->superseded);
     json_set_count(object, "rejected", counts->rejected);
     json_set_count(object, "waiting", preview->waiting);
+    json_set_count(object, "agreed", counts->agreed);
     json_set_count(object, "kept", counts->kept);
     json_set_count(object, "absent", counts->absent);
     json_set_count(object, "import", import->number);

@@ -27,6 +27,7 @@
  *   sheet      the sheet that was read, if the file has several
  *   read, added, changed, same, rejected, absent
  *              counts for the whole file
+ *   agreed     with how many edits the list has caught up
  *   kept       how many stale cells are not imported
  *   kept_counts
  *              {code: how many of its notices are about such cells}

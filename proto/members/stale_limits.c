@@ -43,12 +43,12 @@ bool stale_limit_header_changed(size_t shared, size_t columns)
     return shared + 1 >= columns;
 }
 
-/* 5. A later end date brings back someone who left, if the last edit is over 90 days old.  That
+/* 5. A later end date brings back someone who left, if that edit is over 90 days old.  The
  * person has paid again.  A payment that is imported sooner may be from before the edit. */
 bool stale_limit_late_return(const struct replaced *note, struct paid_term stored,
                              struct slice end, int32_t today)
 {
     return member_status_of(stored.status) == MEMBER_LEFT &&
            slice_compare(end, stored.expires) > 0 &&
-           today > (int64_t)(note->edited_s / DATE_SECONDS) + RETURN_DAYS;
+           today > (int64_t)(note->status_s / DATE_SECONDS) + RETURN_DAYS;
 }

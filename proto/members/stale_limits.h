@@ -12,7 +12,7 @@
 struct stale_file {
     bool by_script; /* no person attends the import, and the file is not the source's */
     uint64_t rows;
-    uint64_t members; /* the chapter's active members */
+    uint64_t members; /* the active members who are expected in the chapter's list */
 };
 
 /* What a row shows about the version of the member from which it was copied. */
@@ -30,7 +30,8 @@ bool stale_limit_edit_taken_back(const struct replaced *note, struct slice field
 /* The file lacks `dropped` of the active members whom a list has had.  The limit applies to the
  * inactive members without a row. */
 bool stale_limit_row_dropped(const struct stale_file *file, uint64_t dropped);
-/* A file with a new header has `shared` of the `columns` of a known list. */
+/* A file with a new header has `shared` of the `columns` of a known list.  That includes the
+ * columns whose headings have moved on by a year. */
 bool stale_limit_header_changed(size_t shared, size_t columns);
 /* `end` is the row's end date, if that cell is not stale. */
 bool stale_limit_late_return(const struct replaced *note, struct paid_term stored,

@@ -198,6 +198,19 @@ def test_she_moves_back_after_an_answer_in_a_dry_run(c):
 
 
 @story
+def test_she_moves_back_in_next_years_sheet(c):
+    def sheet(year, **hers):
+        more = {"Badge %d" % year: "blue", "Desk %d/%02d" % (year, (year + 1) % 100): "east"}
+        load(c.node, [{**row, **more} for row in c.rows(**hers)])
+
+    c.sheet()
+    c.edit("city=Brest")
+    sheet(2029, city="Brest")
+    sheet(2030)
+    c.has(city="Nantes")
+
+
+@story
 def test_a_new_column_makes_no_old_cell_true(c):
     c.sheet()
     c.edit("city=Brest")
@@ -223,6 +236,7 @@ def test_she_resigns_and_pays_next_year(c):
     c.sheet()
     c.edit("status=left")
     c.node.federation.pass_to("2032-01-10 12:00")
+    c.edit("notes=has asked about the fee")
     c.people = [{**x, "expires": NEXT} for x in c.people]
     equal(warnings(c.sheet(more="Receipt")), ["rejoins", "reverts-edit"])
     c.has(status="active", expires=NEXT)

@@ -269,7 +269,7 @@ static void print_kept(const struct import_print *print, struct import *import)
             continue;
         if (notice.line != line)
             print_line("%-8s %s", _("keep"), place_of(import, notice.line, place));
-        print_line("           %s: %s, but the file has %s", notice.column,
+        print_line("           %s: %s, but the row gives %s", notice.column,
                    shorten(notice.cell.here, here, sizeof here),
                    shorten(notice.cell.file, file, sizeof file));
         line = notice.line;
@@ -286,16 +286,16 @@ static void print_kept(const struct import_print *print, struct import *import)
 void import_print_kept_count(uint64_t count)
 {
     if (count > 0)
-        print_line(
-            ngettext(
-                "%" PRIu64 " cell still has a value that was replaced here, so the edit is "
-                "kept. Correct the cell in your list. To import it anyway, add --answer "
-                "\"accept = reverts-edit\"",
-                "%" PRIu64 " cells still have values that were replaced here, so the edits "
-                "are kept. Correct the cells in your list. To import them anyway, add "
-                "--answer \"accept = reverts-edit\"",
-                count),
-            count);
+        print_line(ngettext("%" PRIu64
+                            " cell still has a value that was replaced here, so the edit is "
+                            "kept. Correct the cell, and import the list again. To import it "
+                            "as it is, add --answer \"accept = reverts-edit\"",
+                            "%" PRIu64
+                            " cells still have values that were replaced here, so the edits "
+                            "are kept. Correct the cells, and import the list again. To import "
+                            "them as they are, add --answer \"accept = reverts-edit\"",
+                            count),
+                   count);
 }
 
 /* --- sums --------------------------------------------------------------------------------- */

@@ -22,8 +22,8 @@ static const char *const no_order[] = { NULL };
 /* Merge the options and the notes that concern users into one object. */
 static json_t *describe(const json_t *source)
 {
-    static const char *const shown[] = { "detail",   "import_id", "missing",
-                                         "rejected", "rows",      "warnings" };
+    static const char *const shown[] = { "detail", "import_id", "missing", "rejected",
+                                         "rows",   "warnings",  "kept" };
     json_t *object = json_deep_copy(source);
 
     (void)json_object_update(object, json_object_get(source, "options"));
@@ -75,6 +75,9 @@ static void print_state(const struct options *options, const json_t *source)
         print_line("last read:   %s (rows: %lld, rejected: %lld, members missing: %lld)",
                    json_text(source, "last_read"), json_count(source, "rows"),
                    json_count(source, "rejected"), json_count(source, "missing"));
+    if (json_count(source, "kept") != 0)
+        print_line("stale cells: %lld not imported. To list them, run: %s source run --dry-run",
+                   json_count(source, "kept"), options->program);
     if (json_count(source, "import_id") != 0)
         print_line("last change: import %lld (warnings: %lld)", json_count(source, "import_id"),
                    json_count(source, "warnings"));

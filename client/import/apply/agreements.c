@@ -8,9 +8,10 @@
 
 static bool may_agree(const struct import *import)
 {
-    return import->apply && !import->suspended && import->mode != PLAN_MIRROR;
+    return !import->suspended && import->mode != PLAN_MIRROR;
 }
 
+/* A source only checks a list that is unchanged, but unlike a dry run it holds the lock. */
 static enum status add(struct import *import, const struct import_member *member,
                        const char *field, struct slice value, bool overruled)
 {
@@ -18,6 +19,9 @@ static enum status add(struct import *import, const struct import_member *member
     char id[UUID_TEXT_SIZE];
     struct mp_writer item;
 
+    import->counts.agreed++;
+    if (import->lock->plan == 0)
+        return OK;
     uuid_format(member->id, id);
     mp_writer_init(&item, bytes, sizeof bytes);
     mp_write_array(&item, 4);
@@ -88,7 +92,9 @@ enum exit_code agreements_add_dropped(struct import *import)
     enum status status = OK;
     uint64_t number = 0;
 
-    if (!may_agree(import) || import->unknown_rejects > 0 ||
+    /* The check of a source may yet refuse the list as incomplete. */
+    if (!may_agree(import) || (!import->apply && import->lock->plan != 0) ||
+        import->unknown_rejects > 0 ||
         !stale_limit_row_dropped(&import->edits.file, import->counts.dropped))
         return EXIT_OK;
     while (status == OK && (status = existing_next(&import->members, &number, &member)) == OK)

@@ -72,6 +72,16 @@ enum exit_code load_federation(struct import *import)
     return strcmp(own.code, "hq") == 0 ? load_chapters(import) : EXIT_OK;
 }
 
+static enum status count_if_sent(struct import *import, uint64_t number)
+{
+    struct import_member member;
+    const enum status status = existing_get(&import->members, number, &member);
+
+    import->members.sent_count +=
+        status == OK && member.active && !existing_is_entered(&member, import->code);
+    return status;
+}
+
 static enum exit_code take_member(void *context, struct slice member)
 {
     struct import *import = context;
@@ -83,6 +93,8 @@ static enum exit_code take_member(void *context, struct slice member)
         return own_malformed(import->session);
     if (status == OK)
         status = join_add_member(&import->join, &texts, number);
+    if (status == OK && texts.layered)
+        status = count_if_sent(import, number);
     if (status != OK)
         return state_spool_failed(import, status);
     columns_keep(&import->columns, member);

@@ -5,18 +5,27 @@
 #include <string.h>
 
 #include "client/csv/reader.h"
+#include "client/import/interpret/reading.h"
 #include "client/import/plan/row_dates.h"
 #include "client/import/plan/stale.h"
 #include "proto/base/text_add.h"
 
 #define FIELDS_SIZE 300
 
+/* Return the column of the file from which a field is read, or COLUMN_NONE. */
+static size_t source_of(const struct import *import, size_t column)
+{
+    return import->columns.column[column].classes != NULL
+               ? values_reading(import->row_values)->class_at
+               : values_source(import->row_values, column);
+}
+
 /* Return the heading as the file has it.  A field made from several columns has none. */
 static const char *heading_of(const struct import *import, size_t column,
                               char buffer[FIELD_NAME_MAX + 1])
 {
-    const struct slice heading = columns_cell(csv_reader_header(import->reader),
-                                              values_source(import->row_values, column));
+    const struct slice heading =
+        columns_cell(csv_reader_header(import->reader), source_of(import, column));
 
     return heading.size > 0 && slice_copy_text(heading, buffer, FIELD_NAME_MAX + 1)
                ? buffer
@@ -76,11 +85,11 @@ static void note_kept(struct import *import, const struct csv_row *row, size_t c
         (import->replans > 0 && is_listed(import, row->line, cell.field)))
         return;
     if (cell.file.size == 0) /* a word such as "lifetime" */
-        cell.file = columns_cell(import->file_row, values_source(import->row_values, column));
+        cell.file = columns_cell(import->file_row, source_of(import, column));
     import->counts.kept++;
     import->counts.warnings += row_dates_is_warning(code);
     notices_add_cell(&import->notices, row->line, label, code, &cell,
-                     "%s was edited here, and stays \"%.*s\". The file has \"%.*s\"", label,
+                     "%s was edited here, and stays \"%.*s\". The row gives \"%.*s\"", label,
                      READING_TEXT(cell.here), READING_TEXT(cell.file));
 }
 
@@ -99,7 +108,7 @@ static bool is_emptied(const struct import *import, const struct csv_row *row, s
     return !stale_cell_is(import, at, STALE_SKIPPED) &&
            !(strcmp(column->name, "kind") == 0 &&
              member_kind_of(import->values[at]) == KIND_INDIVIDUAL) &&
-           columns_cell(import->file_row, values_source(import->row_values, at)).size == 0;
+           columns_cell(import->file_row, source_of(import, at)).size == 0;
 }
 
 static void note_emptied(struct import *import, const struct csv_row *row, size_t column)

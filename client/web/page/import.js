@@ -17,11 +17,11 @@ import { sendList } from "./server.js";
 import { drawAdded, drawChanged, drawDoubtful, drawOutcome, drawRejected, drawSums, drawTotals, drawWaiting, waitingCount }
     from "./understood.js";
 
-function importLabel({ added, changed, doubtful, read }, waits) {
+function importLabel({ added, changed, doubtful, agreed, read }, waits) {
     const count = added + changed;
 
     if (count === 0) {
-        return doubtful > 0 ? _("Answer the questions") : _("Save the answers");
+        return doubtful > 0 ? _("Answer the questions") : agreed > 0 ? _("Confirm the corrected cells") : _("Save the answers");
     }
     if (waits) {
         return fill(_("Import only {count} of {total} rows"), { count: number(count), total: number(read) });
@@ -106,7 +106,8 @@ class Preview {
 
     draw(picture) {
         const waits = waitingCount(picture) > 0;
-        const hasWork = picture.added + picture.changed + picture.doubtful > 0 || (!waits && this.choices.answers.length > 0);
+        const hasWork = picture.added + picture.changed + picture.doubtful > 0 ||
+            (!waits && picture.agreed + this.choices.answers.length > 0);
         const problems = el("div", {});
         const onclick = (event) => busy(event.currentTarget, () => this.apply(picture))
             .catch((error) => replace(problems, trouble(error)));

@@ -23,7 +23,7 @@ export function drawKept(picture) {
         look: "kept",
         title: fill(n_("{count} outdated cell", "{count} outdated cells", picture.kept), { count: number(picture.kept) }),
         hint: _("These values were changed here, and your file still has the former ones. The changes are kept. Correct"
-          + " the cells in your file."),
+          + " the cells in your file, and import it again."),
     }, [nameColumn, lineColumn, [_("Column"), (cell) => el("bdi", {}, cell.column === cell.field ? fieldName(cell.field) : cell.column)],
         [_("In your file"), drawValue("file")], [_("Kept here"), drawValue("here")]],
     picture.notices.filter(isKeptCell), picture.kept);
