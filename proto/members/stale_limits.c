@@ -23,9 +23,9 @@ bool stale_limit_file_of_changes(const struct stale_file *file, enum stale_copy 
 /* 2. An edit that takes back an edit notes nothing, unless a list has agreed in between.  No
  * list had the mistaken value, so a list that brings it later reports a real change. */
 bool stale_limit_edit_taken_back(const struct replaced *note, struct slice field,
-                                 struct slice old, struct slice now)
+                                 struct slice now, struct slice value)
 {
-    return replaced_is_unseen(note, field, now, old);
+    return replaced_is_unseen(note, field, value, now);
 }
 
 /* 3. A list that has dropped an inactive member agrees with that status.  Many secretaries

@@ -24,9 +24,9 @@ enum stale_copy {
 };
 
 bool stale_limit_file_of_changes(const struct stale_file *file, enum stale_copy copy);
-/* An edit changes the field from `old` to `now`. */
+/* An edit is about to change the field from `now` to `value`. */
 bool stale_limit_edit_taken_back(const struct replaced *note, struct slice field,
-                                 struct slice old, struct slice now);
+                                 struct slice now, struct slice value);
 /* The file lacks `dropped` of the active members whom a list has had.  The limit applies to the
  * inactive members without a row. */
 bool stale_limit_row_dropped(const struct stale_file *file, uint64_t dropped);
