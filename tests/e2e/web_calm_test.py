@@ -140,7 +140,7 @@ def test_calm_pages():
             equal(texts(browser, ".dues tbody th"), ["Individuals", "Étudiant"])
             equal(texts(browser, ".declared thead th"), ["Date", "Purpose", "Status"])
             equal(browser.driver.execute_script(BANNERS), 1)
-            export_and_import(browser, {"hq_id", "hq_link", "hq_version"})
+            export_and_import(browser, {"hq_id", "hq_link", "hq_version", "updated"})
             f.pass_to("2032-01-06 12:00")
             f.signed("2032-01-05")
             copy_the_unpaid(browser, "2 have lapsed recently")
@@ -151,7 +151,7 @@ def test_calm_pages():
         with browser_of(f.hq) as browser:
             browser.sees(".overview > section:has(table) + .world svg")
             equal(texts(browser, ".state .figures div"), ["Chapters 1", "Countries 1"])
-            export_and_import(browser, {"answers", "hq_version"})
+            export_and_import(browser, {"answers", "hq_version", "updated"})
 
 
 if __name__ == "__main__":

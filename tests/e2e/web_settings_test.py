@@ -39,10 +39,10 @@ def check_copy(node, browser):
     name, data = browser.download(lambda: browser.press("Download the member list"))
     node.apply([{"op": "put", "id": member, "fields": dict.fromkeys(PRIVATE)}])
     with Federation() as fresh:
-        for target in (node, fresh.hq):
+        for target, answers in ((node, ["accept = reverts-edit"]), (fresh.hq, [])):
             with page_of(target) as page:
                 page.enter()
-                code, result = page.send_list(data, file=name, apply=True)
+                code, result = page.send_list(data, file=name, apply=True, answers=answers)
             check(code == 200 and result["rejected"] == 0, result)
             stored = target.ask("members.get", id=member)["member"]
             check(PRIVATE.items() <= stored.items(), stored)

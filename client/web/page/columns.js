@@ -105,8 +105,9 @@ function drawFormat(list, picture) {
 
 export function drawColumns(list, picture) {
     const shown = withoutLinkFields((picture.columns ?? []).map(({ name }) => name === fieldName("applies_to") ? "applies_to" : name));
+    const isStamp = (name) => name === "updated" && picture.columns.some(({ holds }) => holds === "id"); /* of an export */
     const columns = (picture.columns ?? []).map((column, at) => ({ ...column, at, read: picture.preview?.columns[at] }))
-        .filter(({ name }) => name !== "" && (name === fieldName("applies_to") || shown.includes(name)));
+        .filter(({ name }) => name !== "" && !isStamp(name) && (name === fieldName("applies_to") || shown.includes(name)));
 
     return columns.length > 0 && el("section", { class: "columns" },
         el("h2", { id: "columns", tabindex: "-1" }, _("How the file is read")), drawFormat(list, picture),
