@@ -43,6 +43,7 @@ def test_classes():
         browser.type(FIELD, "Silver")
         browser.type("input[value=events]", "courses")
         save(browser)
+        browser.sees(".member-details tr", "Silver")
         equal([f.hq.json("members", "show", bo)[name] for name in ("member_class", "applies_to")],
               ["Silver", "courses"])
         change_the_list(f.hq, browser)
