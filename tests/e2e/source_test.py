@@ -248,7 +248,10 @@ def test_the_schedule_and_what_hq_sees():
         hq_sees(None)
         hq_remembers(None)
 
+        seq = feed_of(fr, "fr")["seq"]
         fr.ctl("source", "set", server.link, "--every", "2h")
+        wait_until(lambda: feed_of(fr, "fr")["seq"] > seq, HEARD,
+                   "the restarted node has heard from a peer, and copies its settings")
         stops(fr, "not-a-list", "--due")
         server.serve(list_of(people(20)))
         f.pass_to("2031-06-20 13:00")
