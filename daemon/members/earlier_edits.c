@@ -10,6 +10,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/array.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -34,15 +35,12 @@ static void steps_done(struct steps *steps)
 static enum status add_step(struct steps *steps, const struct history_entry *entry,
                             uint64_t number)
 {
-    if (steps->count == steps->capacity) {
-        const size_t capacity = 2 * steps->capacity + 1024;
-        struct step *grown = reallocarray(steps->list, capacity, sizeof *grown);
+    struct step *list =
+        array_grow(steps->list, sizeof *list, steps->count, &steps->capacity, 1024);
 
-        if (grown == NULL)
-            return NO_MEMORY;
-        steps->list = grown;
-        steps->capacity = capacity;
-    }
+    if (list == NULL)
+        return NO_MEMORY;
+    steps->list = list;
     struct step *step = &steps->list[steps->count++];
 
     memcpy(step->id, entry->id, ID_SIZE);

@@ -76,8 +76,7 @@ static const struct {
                           "of date, set status=left." },
     [WARNING_RECOVERED_KEPT] = { "recovered-kept", "id",
                                  "the row has only filled empty fields, because the values "
-                                 "that "
-                                 "came back after the recovery may be newer." },
+                                 "that came back after the recovery may be newer." },
 };
 
 /* The warning of a single write has a result, and its count is 0. */
