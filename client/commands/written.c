@@ -6,6 +6,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/warnings.h"
+#include "proto/members/life.h"
 
 void written_warn(const struct options *options, const json_t *result, const char *id)
 {
@@ -48,4 +49,10 @@ void written_explain_older(const json_t *reply, const json_t *operation, json_t 
                         "the date in \"expires\", so a lapsed member stays "
                         "lapsed. Set status=active, or upgrade and restart "
                         "chapterd."));
+}
+
+void written_show_life(json_t *member)
+{
+    if (json_object_del(member, LIFE_FIELD) == 0 && json_text(member, "expires")[0] == '\0')
+        json_set_text(member, "expires", LIFE_WORD);
 }

@@ -16,4 +16,7 @@ void written_warn(const struct options *options, const json_t *result, const cha
  * ignores dates and does not know "expect". */
 void written_explain_older(const json_t *reply, const json_t *operation, json_t *result);
 
+/* Show a life member to people as they would write it: "life" in place of the end date. */
+void written_show_life(json_t *member);
+
 #endif

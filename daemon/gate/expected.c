@@ -7,6 +7,7 @@
 #include "daemon/own/history.h"
 #include "daemon/turn/state.h"
 #include "proto/base/mp_fields.h"
+#include "proto/members/life.h"
 #include "proto/members/mirrored.h"
 
 /* Read a value that is text, nil or missing.  Return false for any other type. */
@@ -39,6 +40,8 @@ static bool field_holds(struct node *node, struct slice name, struct slice raw,
     if (result->found.size == 0 && text.size != 0 && slice_is_text(name, MIRRORED_OLD_FIELD) &&
         mirror_mark_has_alias(node))
         result->found = history_text(old, MIRRORED_FIELD);
+    if (life_is(text) && slice_is_text(name, "expires"))
+        result->found = life_end(result->found, history_text(old, LIFE_FIELD));
     result->conflict = !slice_equal(result->found, text);
     return !result->conflict || fields_refuse(result, REFUSAL("conflict"), REFUSED, name,
                                               "does not have the expected value");

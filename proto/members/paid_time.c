@@ -2,12 +2,14 @@
 /* paid_time.c - Compare a record's status and end date with the stored ones. */
 #include "proto/members/paid_time.h"
 
+#include "proto/members/life.h"
+
 bool paid_time_runs(struct paid_term term, int32_t today)
 {
     int32_t end;
 
     return member_status_of(term.status) == MEMBER_ACTIVE && today != 0 &&
-           date_parse(term.expires, &end) && end >= today;
+           life_parse_end(term.expires, &end) && end >= today;
 }
 
 enum paid_time_loss paid_time_loss(struct paid_term stored, struct paid_term given,
@@ -18,13 +20,13 @@ enum paid_time_loss paid_time_loss(struct paid_term stored, struct paid_term giv
     int32_t stored_end;
     int32_t given_end;
 
-    /* Without an end date, the stored record is either a life member's or incomplete. */
-    if (!date_parse(stored.expires, &stored_end))
+    /* Without an end date, the stored record may be an unmarked life member's. */
+    if (!life_parse_end(stored.expires, &stored_end))
         return member_status_of(stored.status) == MEMBER_ACTIVE && !is_ended &&
-                       date_parse(given.expires, &given_end) && given_end < today
+                       life_parse_end(given.expires, &given_end) && given_end < today
                    ? PAID_TIME_CORRECTED
                    : PAID_TIME_SAFE;
-    if (!date_parse(given.expires, &given_end))
+    if (!life_parse_end(given.expires, &given_end))
         given_end = stored_end;
     /* A resignation or a suspension may cut a term short.  One that is long past may be from
      * before the member rejoined. */

@@ -9,7 +9,7 @@
 
 #define PAID_TIME_CORRECTION_DAYS 28 /* an end date that is earlier by less is a correction */
 
-/* The texts of two fields.  A missing value is empty. */
+/* The status and the end (life.h).  A missing value is empty. */
 struct paid_term {
     struct slice status;
     struct slice expires;

@@ -12,6 +12,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "proto/members/life.h"
 
 #define NODE_TEXT_SIZE (NAME_SIZE_MAX + CODE_SIZE + 8)
 
@@ -181,7 +182,10 @@ static void print_current(const json_t *report)
                 continue;
             if (count++ == 0)
                 print_line("  %s:", tiers[tier].audience);
-            print_field("    ", json_text(field, "field"), json_object_get(field, "value"));
+            if (json_has_text(field, "field", LIFE_FIELD))
+                print_line("    member for life");
+            else
+                print_field("    ", json_text(field, "field"), json_object_get(field, "value"));
         }
     }
     if (json_array_size(fields) == 0)
@@ -201,6 +205,10 @@ static void print_difference(const json_t *field)
 
     if (before == NULL || after == NULL)
         print_line("    %s: (out of memory)", name);
+    else if (strcmp(name, LIFE_FIELD) == 0)
+        print_line("    %s", json_is_null(json_object_get(field, "after"))
+                                 ? "no longer a member for life"
+                                 : "became a member for life");
     else if (json_is_null(json_object_get(field, "before")))
         print_line("    %s: set to \"%s\"", name, after);
     else if (json_is_null(json_object_get(field, "after")))

@@ -60,6 +60,8 @@ static enum exit_code run_members_show(struct session *session, struct arguments
         return EXIT_USAGE;
     if ((code = get_member(session, arguments.words[0], &member)) != EXIT_OK)
         return code;
+    if (options->form == OUTPUT_TEXT)
+        written_show_life(member);
     return table_print_object(options, member_order, member);
 }
 
@@ -147,7 +149,7 @@ COMMAND(members_add, "members", "add", "[--again] FIELD=VALUE...",
         "member_class, renewal_note_amount and renewal_note_date. Only name is required.\n"
         "\n"
         "If the chapter has a membership year (see members year), an active member's\n"
-        "membership ends with it. For a membership without an end, add expires=.\n"
+        "membership ends with it. For a life member, add expires=life.\n"
         "\n"
         "mail=no unsubscribes the member. By default, HQ sees that along with the e-mail\n"
         "address, and fields that are not standard stay in this chapter.\n"
@@ -221,7 +223,7 @@ COMMAND(members_edit, "members", "edit", "ID FIELD=VALUE... [--expect FIELD=VALU
         "\n"
         "The status follows a new expiry date, unless you also name a status. A lapsed\n"
         "member becomes active if the date has not passed, and an active member lapses if\n"
-        "it has.\n"
+        "it has. expires=life makes a life member, and a date ends that.\n"
         "\n"
         "  --expect FIELD=VALUE  change nothing unless the field still has this value.\n"
         "                        FIELD= expects an empty field. You can repeat --expect.\n"

@@ -26,8 +26,13 @@ static const struct {
                           "due to lapse at the next check for expired memberships." },
     [WARNING_END_GAINED] = { "end-gained", "expires",
                              "one of the merged records had no end date, and the result has "
-                             "the other's. If this is a life member, empty the field "
-                             "\"expires\"." },
+                             "the other's. If this is a life member, set expires=life." },
+    [WARNING_END_FILLED] = { "end-filled", "expires",
+                             "the member had no end date, so the membership now ends with the "
+                             "membership year. If this is a life member, set expires=life." },
+    [WARNING_LIFE_KEPT] = { "life-kept", "expires",
+                            "the member stays a life member, and the other record's end date "
+                            "is dropped. To end the life membership, edit the member." },
     [WARNING_CUT_OFF] = { "cut-off", "mail",
                           "the unsubscription is saved here, but HQ does not accept this "
                           "chapter's changes at the moment. HQ's mailing lists keep the "
