@@ -136,6 +136,7 @@ enum argument_form {
     X(to, FORM_CODE)                                                                           \
     X(ttl_s, FORM_UINT)                                                                        \
     X(type, FORM_TEXT)                                                                         \
+    X(undated, FORM_BOOL)                                                                      \
     X(undoable, FORM_BOOL)                                                                     \
     X(versions, FORM_LIST)                                                                     \
     X(wait_ms, FORM_UINT)                                                                      \

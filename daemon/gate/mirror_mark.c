@@ -5,6 +5,7 @@
 #include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
+#include "daemon/records/list_source.h"
 #include "daemon/records/member_scan.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
@@ -12,6 +13,8 @@
 #include "daemon/turn/turn.h"
 #include "proto/members/mirrored.h"
 #include "proto/members/person.h"
+
+#define NEXT_LIST_MAX_S (8ull * 24 * 3600) /* a script may send its list only once a week */
 
 enum { NAME_UNDECIDED, NAME_NEW, NAME_OLD }; /* stored in META_MIRROR_MARK */
 
@@ -95,6 +98,24 @@ enum status mirror_mark_load(struct node *node)
 const char *mirror_mark_field(const struct node *node)
 {
     return mirrored_field(node->self->has_old_marks);
+}
+
+bool mirror_mark_has_source(const struct node *node)
+{
+    const struct list_map *options = &node->list_source->options;
+
+    return slice_is_text(mp_map_text(slice_of(options->bytes, options->size), "mode"),
+                         "mirror");
+}
+
+bool mirror_mark_is_in_force(struct node *node)
+{
+    struct store_txn *txn = turn_read(node);
+    uint64_t time_s = 0;
+
+    return mirror_mark_has_source(node) ||
+           (txn != NULL && store_get_meta_uint(txn, META_MIRROR_TIME, &time_s) == OK &&
+            list_source_age_s(node, time_s) < NEXT_LIST_MAX_S);
 }
 
 bool mirror_mark_has_alias(struct node *node)

@@ -12,6 +12,10 @@
 /* Load the name, or choose it at the first start.  Call this before census_upgrade(). */
 enum status mirror_mark_load(struct node *node) MUST_CHECK;
 const char *mirror_mark_field(const struct node *node);
+/* Check whether the node's source is a mirror. */
+bool mirror_mark_has_source(const struct node *node);
+/* Check whether another mirrored list is expected, from that source or from a script. */
+bool mirror_mark_is_in_force(struct node *node);
 /* Check whether the old name is free to be an alias.  The first call reads every member. */
 bool mirror_mark_has_alias(struct node *node);
 /* Check whether only the list had unsubscribed the member in the scratch area. */

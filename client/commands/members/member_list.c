@@ -8,6 +8,7 @@
 #include "client/base/spool.h"
 #include "client/commands/command.h"
 #include "client/commands/members/withheld.h"
+#include "client/commands/written.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -198,6 +199,7 @@ static bool ask_page(struct pages *pages, json_int_t left, json_t *undated, json
  * long list is read in order of id instead, and is then sorted. */
 struct member_list {
     struct table *table; /* NULL: print JSON */
+    bool for_people;
     json_int_t limit;
     json_int_t count; /* members received, including any beyond the limit */
     json_t *seen;     /* the ids of a short list */
@@ -237,6 +239,8 @@ static enum status show_member(struct member_list *list, struct slice packed)
     if ((list->order == NULL && is_repeated(list, member)) || list->count++ >= list->limit)
         return OK;
     if (list->table != NULL) {
+        if (list->for_people)
+            written_show_life(member);
         table_row_of(list->table, member);
         return OK;
     }
@@ -295,7 +299,10 @@ static enum status show_sorted(struct member_list *list)
 static enum exit_code list_pages(struct session *session, json_t *args, json_int_t limit,
                                  struct table *table, bool *out_more)
 {
-    CLEANUP(member_list_done) struct member_list list = { .table = table, .limit = limit };
+    CLEANUP(member_list_done)
+    struct member_list list = { .table = table,
+                                .for_people = session_options(session)->form == OUTPUT_TEXT,
+                                .limit = limit };
     CLEANUP(pages_done) struct pages pages = pages_of(session, "members.list", args);
     const bool is_long = limit > SHORT_LIST_MAX;
     json_auto_t *undated = json_object();
@@ -326,7 +333,7 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
 
 COMMAND(members_list, "members", "list",
         "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] "
-        "[--class NAME] [--expires-before DATE] [--limit N | -n N] [--removed]",
+        "[--class NAME] [--expires-before DATE] [--undated] [--limit N | -n N] [--removed]",
         "list or search members", COMMAND_READS, WORDS(0, 0),
         "Lists the members of all chapters, with the fields that this node may see. At\n"
         "a chapter, its own members come first.\n"
@@ -344,6 +351,8 @@ COMMAND(members_list, "members", "list",
         "                 chapter's own fields. A member's id also works.\n"
         "  --expires-before DATE\n"
         "                 list only members whose expiry date is before DATE\n"
+        "  --undated      list only this chapter's active members who have no end date\n"
+        "                 and are not life members. See also members renew --undated.\n"
         "  --removed      list this chapter's removed and transferred members instead,\n"
         "                 with the time of removal\n"
         "  --limit N      list at most N members (default: 100, or all with --json)\n"
@@ -357,7 +366,8 @@ COMMAND(members_list, "members", "list",
               { "--status", "status", ARGUMENT_TEXT }, { "--search", "search", ARGUMENT_TEXT },
               { "-n", "limit", ARGUMENT_COUNT }, { "--limit", "limit", ARGUMENT_COUNT },
               { "--removed", "removed", ARGUMENT_FLAG }, { "--class", "class", ARGUMENT_TEXT },
-              { "--expires-before", "expires_before", ARGUMENT_DATE }));
+              { "--expires-before", "expires_before", ARGUMENT_DATE },
+              { "--undated", "undated", ARGUMENT_FLAG }));
 
 static enum exit_code run_members_list(struct session *session, struct arguments arguments)
 {

@@ -32,9 +32,10 @@ static void print_result(const struct options *options, const json_t *result)
         print_line("renewed %s until %s (was %s)", id, until, before);
 }
 
-/* Renew `count` members in one request, and add their results to `all`. */
-static enum exit_code renew_some(struct session *session, json_t *args, char **ids, int count,
-                                 json_t *all)
+/* Renew as many of the ids from `first` on as one request takes, and add their results to
+ * `all`. */
+static enum exit_code renew_some(struct session *session, json_t *args, const json_t *ids,
+                                 size_t first, json_t *all)
 {
     const struct options *options = session_options(session);
     json_auto_t *reply = NULL;
@@ -42,8 +43,8 @@ static enum exit_code renew_some(struct session *session, json_t *args, char **i
     json_t *list = json_array();
     enum exit_code code;
 
-    for (int i = 0; i < count; i++)
-        (void)json_array_append_new(list, json_string(ids[i]));
+    for (size_t i = first; i < json_array_size(ids) && i < first + CONTROL_RENEWALS_MAX; i++)
+        (void)json_array_append(list, json_array_get(ids, i));
     (void)json_object_set_new(args, "ids", list);
     if ((code = session_request(session, "members.renew", args, &reply)) != EXIT_OK)
         return code;
@@ -60,6 +61,19 @@ static enum exit_code renew_some(struct session *session, json_t *args, char **i
     return EXIT_OK;
 }
 
+static enum exit_code find_undated(struct session *session, json_t *ids)
+{
+    json_auto_t *args = json_pack("{s:s, s:b}", "by", "id", "undated", true);
+    CLEANUP(pages_done) struct pages pages = pages_of(session, "members.list", args);
+
+    while (pages_next(&pages))
+        JSON_FOR_EACH (member, json_object_get(pages.reply, "members"))
+            (void)json_array_append(ids, json_object_get(member, "id"));
+    if (pages.code == EXIT_OK && json_array_size(ids) == 0)
+        report_notice(session_options(session), "No member needs an end date.");
+    return pages.code;
+}
+
 static enum exit_code exit_code_of(const json_t *results)
 {
     size_t refused = 0;
@@ -72,8 +86,8 @@ static enum exit_code exit_code_of(const json_t *results)
 }
 
 COMMAND(members_renew, "members", "renew",
-        "ID... [--until DATE] [--years N] [--amount SUM] [--paid DATE] [--again]",
-        "extend memberships and reactivate lapsed members", WORDS(1, INT_MAX),
+        "[ID...] [--undated] [--until DATE] [--years N] [--amount SUM] [--paid DATE] [--again]",
+        "extend memberships and reactivate lapsed members", WORDS(0, INT_MAX),
         "Extends each membership by one year, counted from its expiry date. If the\n"
         "membership has ended or has no expiry date, the year starts today. A lapsed\n"
         "member becomes active. A renewal never shortens a membership, so it refuses an\n"
@@ -82,6 +96,8 @@ COMMAND(members_renew, "members", "renew",
         "If the chapter has a membership year (see members year), the new end date is\n"
         "the last day of such a year.\n"
         "\n"
+        "  --undated     renew everyone whom members list --undated shows. First mark\n"
+        "                the life members among them with members edit ID expires=life.\n"
         "  --until DATE  renew until this date instead\n"
         "  --years N     renew by N years instead\n"
         "  --amount SUM  note the amount paid, in the field renewal_note_amount\n"
@@ -94,24 +110,33 @@ COMMAND(members_renew, "members", "renew",
         "  chapterctl members renew ID ID --until 2027-12-31\n",
         RULES({ "--until", "date", ARGUMENT_DATE }, { "--years", "years", ARGUMENT_COUNT },
               { "--amount", "amount", ARGUMENT_TEXT }, { "--paid", "paid", ARGUMENT_DATE },
-              { "--again", "confirm", ARGUMENT_FLAG }));
+              { "--again", "confirm", ARGUMENT_FLAG },
+              { "--undated", "undated", ARGUMENT_FLAG }));
 
 static enum exit_code run_members_renew(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
+    const bool undated = json_flag(arguments.args, "undated");
     json_auto_t *results = json_array();
+    json_auto_t *ids = json_array();
     enum exit_code code = EXIT_OK;
 
-    for (int i = 0; i < arguments.word_count; i++)
+    if (undated == (arguments.word_count > 0)) {
+        report_error(options, "chapterctl help members renew",
+                     "give either the ids of members or --undated");
+        return EXIT_USAGE;
+    }
+    for (int i = 0; i < arguments.word_count; i++) {
         if (!arguments_id(options, arguments.words[i]))
             return EXIT_USAGE;
-    for (int at = 0; at < arguments.word_count && code == EXIT_OK; at += CONTROL_RENEWALS_MAX) {
-        const int left = arguments.word_count - at;
-
-        code = renew_some(session, arguments.args, arguments.words + at,
-                          left < CONTROL_RENEWALS_MAX ? left : CONTROL_RENEWALS_MAX, results);
+        (void)json_array_append_new(ids, json_string(arguments.words[i]));
     }
-    if (options->form == OUTPUT_JSON && json_array_size(results) != 0)
+    if (undated)
+        code = find_undated(session, ids);
+    for (size_t at = 0; at < json_array_size(ids) && code == EXIT_OK;
+         at += CONTROL_RENEWALS_MAX)
+        code = renew_some(session, arguments.args, ids, at, results);
+    if (options->form == OUTPUT_JSON && (json_array_size(results) != 0 || code == EXIT_OK))
         print_json(stdout, results);
     return code == EXIT_OK ? exit_code_of(results) : code;
 }

@@ -14,17 +14,8 @@
 #include "proto/base/mp_fields.h"
 #include "proto/members/mirrored.h"
 
-#define NEXT_LIST_MAX_S (8ull * 24 * 3600) /* a script may send its list only once a week */
 /* {expires, name, status}, for a source whose list only an older version has read. */
 #define USUAL_FIELDS "\203\247expires\303\244name\303\246status\303"
-
-static bool source_mirrors(const struct node *node)
-{
-    const struct list_map *options = &node->list_source->options;
-
-    return slice_is_text(mp_map_get(slice_of(options->bytes, options->size), "mode"),
-                         "\xa6mirror");
-}
 
 enum status control_mirror_put(struct request *request, struct mp_writer *writer)
 {
@@ -37,7 +28,7 @@ enum status control_mirror_put(struct request *request, struct mp_writer *writer
     if ((status = store_put_meta(txn, META_MIRROR_FIELDS, ARGUMENT(request, fields)->text)) ==
         OK)
         status = store_put_meta_uint(txn, META_MIRROR_TIME,
-                                     source_mirrors(node) ? 0 : today_stamp_s(node));
+                                     mirror_mark_has_source(node) ? 0 : today_stamp_s(node));
     if (status == OK && node->list_source->every_s == 0)
         status = restored_trust_list(node);
     mp_write_map(writer, 0);
@@ -73,18 +64,15 @@ enum status control_mirror_get(struct request *request, struct mp_writer *writer
     bool suspended = false;
     struct store_txn *txn;
     struct bulk_ids ids;
-    uint64_t time_s = 0;
     enum status status;
 
     if ((status = bulk_ids_open(request, &ids)) != OK ||
         (status = request_read(request, &txn)) != OK)
         return status;
-    if ((status = store_get_meta_uint(txn, META_MIRROR_TIME, &time_s)) != OK ||
-        ((status = store_get_meta(txn, META_MIRROR_FIELDS, &fields)) != OK &&
-         status != NOT_FOUND))
+    if ((status = store_get_meta(txn, META_MIRROR_FIELDS, &fields)) != OK &&
+        status != NOT_FOUND)
         return request_store_error(request, status);
-    const bool mirrors =
-        source_mirrors(node) || list_source_age_s(node, time_s) < NEXT_LIST_MAX_S;
+    const bool mirrors = mirror_mark_is_in_force(node);
 
     listing_init(&listed);
     while (mirrors && ids.left != 0) {

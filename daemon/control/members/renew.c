@@ -14,6 +14,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/members/life.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,7 +30,8 @@ struct renewal {
     bool found;
     bool repeated;
     bool left_to_hq; /* "renews_here" leaves the member out */
-    bool ends_at_hq; /* so the member is no life member, even without a term here */
+    bool for_life;
+    bool may_end; /* the member may get a first end date */
     enum member_status status;
     int32_t expires; /* before the renewal */
 };
@@ -121,6 +123,18 @@ static enum status read_ids(struct request *request, struct renewals *renewals)
 
 /* --- the members as they are -------------------------------------------------------------- */
 
+/* A linked life member may show HQ's end date. */
+static bool is_for_life(const struct record_view *member)
+{
+    struct slice expires = SLICE_NONE;
+    struct slice mark = SLICE_NONE;
+
+    if (!record_view_text(member, LAYER_OWN "expires", &expires))
+        (void)record_view_text(member, "expires", &expires);
+    (void)record_view_text(member, LIFE_FIELD, &mark);
+    return life_is(life_end(expires, mark));
+}
+
 static enum status look_up(struct request *request, struct renewal *renewal)
 {
     struct found_member member;
@@ -133,12 +147,16 @@ static enum status look_up(struct request *request, struct renewal *renewal)
     renewal->found = true;
     renewal->left_to_hq = ARGUMENT(request, renews_here)->flag &&
                           record_view_link_note(&member.view) == LINK_NOTE_RENEWS_AT_HQ;
-    renewal->ends_at_hq = record_view_text(&member.view, LAYER_HQ "expires", &text);
+    renewal->for_life = is_for_life(&member.view);
+    renewal->may_end = ARGUMENT(request, undated)->flag ||
+                       record_view_text(&member.view, LAYER_HQ "expires", &text);
     if (record_view_text(&member.view, "status", &text))
         renewal->status = member_status_of(text);
     if (!record_view_text(&member.view, "expires", &text) ||
         !date_parse(text, &renewal->expires))
         renewal->expires = MEMBERSHIP_NO_DATE;
+    else /* somebody has been faster */
+        renewal->repeated = ARGUMENT(request, undated)->flag;
     return OK;
 }
 
@@ -222,10 +240,12 @@ static struct refusal refusal_of(const struct renewal *renewal, int32_t until,
         (void)snprintf(out_error, CONTROL_TEXT_SIZE, "this member renews at headquarters");
         return REFUSAL("renews-at-hq");
     }
-    if (membership_is_endless(renewal->status, renewal->expires) && !renewal->ends_at_hq) {
+    if (renewal->for_life ||
+        (membership_is_endless(renewal->status, renewal->expires) && !renewal->may_end)) {
         (void)snprintf(out_error, CONTROL_TEXT_SIZE,
-                       "the membership never expires, so a renewal would shorten it. To give "
-                       "it an end, use chapterctl members edit ID expires=DATE");
+                       "the membership %s, so a renewal would shorten it. To give it an end, "
+                       "use chapterctl members edit ID expires=DATE",
+                       renewal->for_life ? "is for life" : "never expires");
         return REFUSAL("never-expires");
     }
     if (until < renewal->expires) {

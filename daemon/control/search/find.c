@@ -15,6 +15,7 @@
 #include "daemon/control/search/search_index.h"
 #include "daemon/control/search/search_order.h"
 #include "daemon/control/search/search_query.h"
+#include "daemon/control/search/undated_filter.h"
 #include "daemon/control/values.h"
 #include "daemon/hq/region.h"
 #include "daemon/members/tags.h"
@@ -53,6 +54,7 @@ struct search {
     int32_t expires_to;
     struct class_filter classes;
     struct expiry_filter expiry;
+    enum undated undated;
     struct revoked_filter revoked;
     /* The page. */
     bool brief;
@@ -137,6 +139,7 @@ static enum status read_dates(struct request *request, struct search *search)
 
     search->days = ARGUMENT(request, days)->number;
     search->today = today_by_clock();
+    search->undated = undated_filter_read(request);
     search->expiry.wanted = from->given || to->given || ARGUMENT(request, overdue)->flag;
     search->expires_from = from->given ? (int32_t)from->number : INT32_MIN;
     search->expires_to = to->given ? (int32_t)to->number : SEARCH_NO_DATE - 1;
@@ -219,6 +222,7 @@ static bool matches(const struct search *search, const struct search_entry *entr
                 search->classes.chosen) &&
            (entry->link_note != LINK_NOTE_RENEWS_AT_HQ ||
             !ARGUMENT(search->request, renews_here)->flag) &&
+           entry->undated >= search->undated &&
            (search->days == 0 || expires_soon(search, entry)) &&
            (!search->by_tag || search_entry_has_tag(entry, search->tag)) &&
            (search->field.name.size == 0 || has_choice(search, entry)) &&

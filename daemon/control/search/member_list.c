@@ -16,6 +16,7 @@
 #include "daemon/control/search/revoked_filter.h"
 #include "daemon/control/search/search_index.h"
 #include "daemon/control/search/search_query.h"
+#include "daemon/control/search/undated_filter.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/members/tiers_preset.h"
 #include "daemon/records/census.h"
@@ -43,6 +44,7 @@ struct filter {
     struct search_query search;
     struct class_filter classes;
     struct expiry_filter expiry;
+    enum undated undated;
 };
 
 /* --- the shortlist from the search index -------------------------------------------------- */
@@ -153,6 +155,7 @@ static enum status read_filter(struct request *request, struct filter *filter)
         return status;
     filter->by_country = ARGUMENT(request, country)->given;
     expiry_filter_read(request, &filter->expiry);
+    filter->undated = undated_filter_read(request);
     return search_query_read(request, &filter->search);
 }
 
@@ -258,7 +261,9 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
     if (!search_query_matches_member(&page->filter.search, &page->view) ||
         !expiry_filter_passes(&page->filter.expiry, &page->view))
         return OK;
-    if (!is_in_country(&page->filter, &page->view))
+    if (!is_in_country(&page->filter, &page->view) ||
+        (page->filter.undated != UNDATED_NO &&
+         undated_filter_judge(&page->view) < page->filter.undated))
         return OK;
     if (page->like != NULL && !import_candidates_match(page->like, &page->view))
         return OK;
@@ -296,7 +301,8 @@ static struct sketches *sketches_for(const struct page *page, const struct node_
 
     if (page->like == NULL || !feed->replica.own || page->by_id || filter->kind != KIND_NONE ||
         filter->status != MEMBER_NONE || filter->by_country || filter->classes.wanted ||
-        filter->expiry.wanted || ARGUMENT(page->request, search)->given)
+        filter->expiry.wanted || filter->undated != UNDATED_NO ||
+        ARGUMENT(page->request, search)->given)
         return NULL;
     return member_index_sketches(page->request->node);
 }

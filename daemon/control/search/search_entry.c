@@ -3,6 +3,7 @@
 #include "daemon/control/search/search_entry.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/search/search_query.h"
+#include "daemon/control/search/undated_filter.h"
 #include "daemon/members/tags.h"
 #include "proto/base/fold.h"
 #include "proto/base/mp.h"
@@ -192,6 +193,7 @@ static void read_facts(const struct record_view *member, struct search_entry *en
 
     memcpy(entry->id, member->change->id, ID_SIZE);
     entry->link_note = (uint8_t)record_view_link_note(member);
+    entry->undated = (uint8_t)undated_filter_judge(member);
     entry->hq_link =
         (uint8_t)hq_link_of(mp_map_text(member->change->value[TIER_FEDERATION], HQ_LINK_FIELD));
     if (record_view_text(member, "status", &text))

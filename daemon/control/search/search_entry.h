@@ -27,6 +27,7 @@ struct search_entry {
     uint8_t status;                   /* enum member_status */
     uint8_t kind;                     /* enum member_kind */
     uint8_t link_note;                /* enum link_note */
+    uint8_t undated;                  /* enum undated */
     uint8_t hq_link;                  /* enum hq_link */
     char country[2];                  /* "\0\0" if there is none */
     char class_name[CLASS_NAME_SIZE]; /* from tier hq; it may not be a declared class */
