@@ -26,6 +26,7 @@ struct link_state link_state_of(struct slice fields)
     state.since_s = strtoull(rest, &rest, 10);
     state.dropped = strstr(rest, " dropped") != NULL;
     state.held = strstr(rest, " held") != NULL;
+    state.keeps_end = strstr(rest, " end") != NULL;
     if ((rest = strstr(rest, " after ")) != NULL)
         state.rank = (unsigned)(strtoul(rest + strlen(" after "), NULL, 10) % APPLIES_TO_MAX);
     return state;
@@ -35,6 +36,8 @@ const char *link_state_format(struct link_state state, char out[LINK_STATE_SIZE]
 {
     (void)snprintf(out, LINK_STATE_SIZE, "%" PRIu64 " %" PRIu64 "%s%s", state.applied_s,
                    state.since_s, state.dropped ? " dropped" : "", state.held ? " held" : "");
+    if (state.keeps_end)
+        text_add(out, LINK_STATE_SIZE, " end");
     if (state.rank != 0)
         text_add(out, LINK_STATE_SIZE, " after %u", state.rank);
     return out;

@@ -16,6 +16,7 @@ struct link_state {
     bool known;         /* false: the row is not linked, or has no layers yet */
     bool dropped;       /* HQ's record no longer names the chapter */
     bool held;          /* the row keeps its values until the operator confirms (R29.13) */
+    bool keeps_end;     /* the chapter's end date is the one that HQ's removed record left */
     unsigned rank;      /* how many chapters HQ's record names before this one */
     uint64_t applied_s; /* when HQ's record last began to name the chapter */
     uint64_t since_s;   /* when the row stopped counting on its own; 0: it never did */
