@@ -4,10 +4,15 @@
 #include "daemon/gate/policy.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/classes.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/members/application.h"
+
+#include <string.h>
 
 bool member_class_in_use(struct node *node)
 {
@@ -41,6 +46,47 @@ enum status member_class_check(struct node *node, const struct write_op *op,
     else if (stays || !class_name_is_valid(edit.text))
         fields_place(scratch, CLASS_FIELD, TIER_CHAPTER);
     return OK;
+}
+
+static bool takes_value_away(struct write_scratch *scratch)
+{
+    const struct field_edit member_class = fields_edit(scratch, CLASS_FIELD);
+    const struct field_edit kind = fields_edit(scratch, "kind");
+
+    return (member_class.old.size != 0 && member_class.text.size == 0) ||
+           (member_kind_of(kind.old) > KIND_INDIVIDUAL &&
+            member_kind_of(kind.text) == KIND_INDIVIDUAL);
+}
+
+void member_class_note_decision(struct node *node, const struct write_op *op)
+{
+    struct write_scratch *scratch = &node->batch->scratch;
+
+    if (!node->self->is_hq || scratch->field_count >= RECORD_FIELDS_MAX - 3)
+        return;
+    const bool is_new = !fields_is_present(scratch);
+    const bool is_listed = is_new && mp_map_get(op->fields, APPLIES_TO_FIELD).size != 0 &&
+                           (op->source == FROM_LIST || op->source == FROM_MIRROR);
+    const bool no_class = is_listed && value_is_removal(mp_map_get(op->fields, CLASS_FIELD));
+    const bool has_kind = is_listed && mp_map_get(op->fields, "kind").size != 0;
+
+    if ((no_class && has_kind) || (!is_new && takes_value_away(scratch)))
+        fields_set(scratch, DECIDED_FIELD,
+                   slice_of_text("\xaa"
+                                 "class kind"));
+    else if (no_class)
+        fields_set(scratch, DECIDED_FIELD,
+                   slice_of_text("\xa5"
+                                 "class"));
+    else if (has_kind)
+        fields_set(scratch, DECIDED_FIELD, slice_of_text("\xa4kind"));
+}
+
+bool member_class_is_decided(const struct slice values[TIERS_ALL], const char *word)
+{
+    const struct slice decided = history_text(values, DECIDED_FIELD);
+
+    return decided.size != 0 && memmem(decided.data, decided.size, word, strlen(word)) != NULL;
 }
 
 enum status member_class_publish(struct node *node, const struct classes *classes)

@@ -33,6 +33,8 @@ struct undo {
     uint64_t before; /* history entries below this number remain to be scanned */
     undo_visit *visit;
     void *context;
+    /* NULL, or a check whether only chapters' answers have edited a member since a time */
+    bool (*has_only_answers)(struct node *node, const uint8_t id[ID_SIZE], uint64_t since_s);
     struct write_usage *trial; /* not NULL: a dry run of an import's undo (own/write.h) */
     /* undo_done() frees these. */
     struct undo_buffers *buffers;

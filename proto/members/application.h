@@ -15,6 +15,8 @@
 #define HOME_FIELD "home"             /* the chapter that is billed for the person */
 /* When the record last began to name each chapter, even a dropped one: "de:1830000000 fr:0". */
 #define APPLIED_FIELD FIELD_INTERNAL_PREFIX "applied"
+/* What HQ has decided, so that no chapter's value replaces it: "class", "kind" or both. */
+#define DECIDED_FIELD FIELD_INTERNAL_PREFIX "decided"
 /* In the chapter's member. */
 #define LINK_STATE_FIELD FIELD_INTERNAL_PREFIX "link"   /* struct link_state in link_rule.h */
 #define ANSWERED_FIELD FIELD_INTERNAL_PREFIX "answered" /* when the answer became "left" */

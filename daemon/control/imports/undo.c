@@ -2,6 +2,7 @@
 /* undo.c - Handle "import.undo" and "bulk.undo", one page of changes at a time. */
 #include "daemon/members/undo.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/history/history_index.h"
 #include "daemon/control/imports/bulk.h"
 #include "daemon/control/server.h"
 #include "daemon/control/transfers/bulk_offers.h"
@@ -12,6 +13,7 @@
 #include "daemon/own/write.h"
 #include "daemon/records/removals.h"
 #include "daemon/sync/list_reports.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
@@ -159,9 +161,39 @@ static void page_done(struct page *page)
     mp_writer_done(&page->left);
 }
 
+struct editors {
+    bool answers;
+    bool others;
+};
+
+static enum status note_editor(void *context, uint64_t number, uint64_t time_s,
+                               struct slice value)
+{
+    struct editors *editors = context;
+    struct history_entry entry;
+
+    (void)number;
+    (void)time_s;
+    if (history_read_head(value, &entry) && slice_is_text(entry.who, HISTORY_BY_ANSWER))
+        editors->answers = true;
+    else
+        editors->others = true;
+    return OK;
+}
+
+static bool has_only_answers(struct node *node, const uint8_t id[ID_SIZE], uint64_t since_s)
+{
+    struct editors editors = { .answers = false };
+
+    return node->self->is_hq &&
+           history_index_edits(node, id, since_s, note_editor, &editors) == OK &&
+           editors.answers && !editors.others;
+}
+
 enum status control_import_undo(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(undo_done) struct undo undo = { .visit = note_left };
+    CLEANUP(undo_done)
+    struct undo undo = { .visit = note_left, .has_only_answers = has_only_answers };
     CLEANUP(page_done) struct page page = { .count = 0 };
     struct node *node = request->node;
     struct write_usage usage;
