@@ -7,8 +7,9 @@
 
 #include <jansson.h>
 
-/* Return null for an empty text, which deletes the field, and the ISO code for a country such
- * as "France", "fr" or "UK".  Return NULL if the text is not UTF-8 or memory runs out. */
+/* Return null for an empty text, which deletes the field, the ISO code for a country such as
+ * "France", "fr" or "UK", and LIFE_WORD for an end date such as "lifetime".  Return NULL if the
+ * text is not UTF-8 or memory runs out. */
 json_t *typed_value(const char *field, const char *text);
 
 #endif

@@ -373,7 +373,9 @@ static void print_preview(const struct import_print *print, struct import *impor
         listed += print->shown[i];
     if (listed > 0)
         putchar('\n');
-    if (!import->apply) {
+    if (import->apply) {
+        preview_print_outcome(preview_outcome(import));
+    } else {
         preview_print_columns(preview, print->verbose);
         preview_print_rows(preview);
     }

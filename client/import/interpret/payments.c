@@ -8,10 +8,11 @@
 #include "client/base/language.h"
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/columns.h"
+#include "client/import/interpret/paid_entries.h"
 #include "client/import/text.h"
 #include "proto/base/date.h"
 
-#define FOR_LIFE 0x80 /* added to a remembered answer */
+#define ENDLESS 0x80 /* added to a remembered answer */
 
 static struct date_year year_of(const struct survey *survey, size_t at)
 {
@@ -78,7 +79,8 @@ static enum column_holds guess(const struct survey *survey, size_t at)
         claims_mention(survey, at, "own_states") ||
         (column->holds == HOLDS_OWN &&
          map_explains(survey->map, columns_cell(survey->header, at), MAP_STATUS)) ||
-        map_names(survey->map, "no_payments", columns_cell(survey->header, at)))
+        map_names(survey->map, "no_payments", columns_cell(survey->header, at)) ||
+        paid_entries_find(survey).at != COLUMN_NONE)
         return HOLDS_OWN;
     if (year_of(survey, at).last != 0)
         return of_dues || (is_unexplained && (has_marks || has_dates || has_amounts ||
@@ -108,10 +110,50 @@ static enum column_holds guess(const struct survey *survey, size_t at)
                : HOLDS_OWN;
 }
 
+/* Offer to read a column as `holds`.  An amount may be what is paid, or what is still owed. */
+static void offer_column(const struct survey *survey, size_t at, enum column_holds holds)
+{
+    struct questions *questions = survey->questions;
+    const struct slice heading = columns_cell(survey->header, at);
+    const char *key = header_holds_name(holds == HOLDS_YEAR ? HOLDS_PAID : holds);
+    const bool is_yearly = spelling_keys_of(heading).yearly != 0;
+    const bool has_amounts =
+        holds == HOLDS_PAID && paid_entries_are_amounts(&survey->column[at]);
+    const bool has_total =
+        survey->sections.total.sum && survey->sections.total.line == survey->sections.last_line;
+    const uint64_t rows = survey->rows - has_total;
+    const uint64_t amounts = MAX(survey->column[at].amounts, has_total) - has_total;
+    char label[CLAIMS_LABEL_SIZE];
+    const struct slice value = claims_label(survey, at, label);
+
+    if (has_amounts)
+        questions_choice(questions, key, value,
+                         is_yearly
+                             ? N_("An amount in \"%s\" means paid: %llu of %llu. The same "
+                                  "goes for the columns of other years")
+                             : N_("An amount in \"%s\" means paid: %llu of %llu"),
+                         label, (unsigned long long)amounts, (unsigned long long)rows);
+    else
+        questions_choice(
+            questions, key, value,
+            is_yearly ? N_("\"%s\" and the same columns for other years. A membership ends "
+                           "with the last year that is paid")
+            : holds == HOLDS_YEAR ? N_("\"%s\" is the year that is paid")
+            : holds == HOLDS_PAID_ON
+                ? N_("\"%s\" is the day of the payment, which covers one membership year")
+            : holds == HOLDS_EXPIRES ? N_("\"%s\" is the day on which the membership ends")
+                                     : N_("\"%s\" says who has paid"),
+            label);
+    if (has_amounts && survey->column[at].holds == HOLDS_OWN)
+        paid_entries_offer(survey, (struct paid_entries){ at, .is_debt = true }, rows - amounts,
+                           rows);
+    questions_choice(questions, "no_payments", heading, "\"%s\" does not say who has paid",
+                     label);
+}
+
 void payments_ask(struct survey *survey)
 {
     struct questions *questions = survey->questions;
-    char label[CLAIMS_LABEL_SIZE];
     bool asked = false;
 
     for (size_t at = 0; at < survey->count; at++) {
@@ -134,19 +176,7 @@ void payments_ask(struct survey *survey)
                           "The list may say who has paid, which decides when memberships end. "
                           "Which column says so?");
         asked = true;
-        questions_choice(
-            questions, header_holds_name(holds == HOLDS_YEAR ? HOLDS_PAID : holds),
-            claims_label(survey, at, label),
-            yearly != 0 ? N_("\"%s\" and the same columns for other years. A membership ends "
-                             "with the last year that is paid")
-            : holds == HOLDS_YEAR ? N_("\"%s\" is the year that is paid")
-            : holds == HOLDS_PAID_ON
-                ? N_("\"%s\" is the day of the payment, which covers one membership year")
-            : holds == HOLDS_EXPIRES ? N_("\"%s\" is the day on which the membership ends")
-                                     : N_("\"%s\" says who has paid"),
-            label);
-        questions_choice(questions, "no_payments", heading, "\"%s\" does not say who has paid",
-                         label);
+        offer_column(survey, at, holds);
         for (size_t i = 0; i < survey->count; i++)
             survey->column[i].asked |=
                 i == at || (yearly != 0 &&
@@ -180,13 +210,6 @@ void payments_begin(struct payments *payments, const struct date_columns *dates)
     }
 }
 
-bool payments_exempts(struct slice text)
-{
-    return text.size > 0 &&
-           (vocabulary_within("exempt", text) ||
-            (vocabulary_has("no_end", text) && !vocabulary_has("never", text)));
-}
-
 /* Recognize an amount with more than a currency, such as "owes 25" or "(25)". */
 static bool is_qualified_amount(struct slice text)
 {
@@ -215,7 +238,7 @@ static enum choice_answer answer_of(const struct payment_column *column, struct 
     if (meaning.understood || text.size == 0)
         return meaning.status == MEMBER_ACTIVE || meaning.answer == ANSWER_YES ? ANSWER_YES
                                                                                : ANSWER_NO;
-    if (payments_exempts(text))
+    if (choice_is_exempt(text))
         return ANSWER_YES;
     meaning = meaning_of(&column->kind, text);
     if (meaning.answer == ANSWER_YES)
@@ -296,10 +319,10 @@ int32_t payments_read(struct payments *payments, const struct csv_row *row,
         if (*answer == 0 && term == 0)
             *answer =
                 (uint8_t)(1 + answer_of(column, text)) |
-                (paid_end(column, text) == DATE_MAX && payments_exempts(text) ? FOR_LIFE : 0);
-        end = MAX(end, *answer == (FOR_LIFE | (1 + ANSWER_YES)) ? DATE_MAX
-                       : *answer == 1 + ANSWER_YES              ? column->end
-                                                                : term);
+                (paid_end(column, text) == DATE_MAX && choice_is_exempt(text) ? ENDLESS : 0);
+        end = MAX(end, *answer == (ENDLESS | (1 + ANSWER_YES)) ? DATE_MAX
+                       : *answer == 1 + ANSWER_YES             ? column->end
+                                                               : term);
         if (*answer == 1 + ANSWER_UNKNOWN && (unknown == NULL || column->end > unknown->end))
             unknown = column;
     }

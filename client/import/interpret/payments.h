@@ -15,9 +15,6 @@ void payments_ask(struct survey *survey);
 /* Check whether a column gives end dates in one of these ways. */
 bool payments_are_in(const struct survey *survey, size_t at);
 
-/* Check for a word such as "Honorary" or "lifetime". */
-bool payments_exempts(struct slice text);
-
 struct payments {
     const struct date_columns *dates;
     struct memo answers; /* 1 + enum choice_answer */
@@ -33,8 +30,8 @@ struct payments {
 
 /* Prepare a zeroed struct.  dates must stay valid. */
 void payments_begin(struct payments *payments, const struct date_columns *dates);
-/* Return the last day that a row has paid for: 0 if there is none, and DATE_MAX for life.  If a
- * cell that matters is not understood, ask about it and set out_unknown. */
+/* Return the last day that a row has paid for: 0 if there is none, and DATE_MAX for no end.  If
+ * a cell that matters is not understood, ask about it and set out_unknown. */
 int32_t payments_read(struct payments *payments, const struct csv_row *row,
                       struct slice *out_unknown);
 /* Return the same for one cell. */

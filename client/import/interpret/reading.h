@@ -40,9 +40,11 @@ struct reading {
     const struct chapter_list *chapters; /* NULL unless this is HQ */
     size_t chapters_at;                  /* the column with the chapters, or COLUMN_NONE */
     int32_t today;
-    int32_t year_ends; /* the last day of the membership year, or 0 */
-    bool scheduled;    /* a program sends the list, so nobody is there to answer */
-    bool exported;     /* chapterctl exported the file; known once all rows were seen */
+    int32_t node_today; /* by the daemon's clock, which decides when a term is over */
+    int32_t year_ends;  /* the last day of the membership year, or 0 */
+    bool scheduled;     /* a program sends the list, so nobody is there to answer */
+    bool mirrored;      /* the list is imported as a mirror */
+    bool exported;      /* chapterctl exported the file; known once all rows were seen */
 };
 
 /* The arguments of "%.*s" for a column's name or a cell, shortened for a message. */

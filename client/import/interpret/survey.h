@@ -88,6 +88,7 @@ struct survey_column {
     uint64_t steps;       /* cells that continue the count 1, 2, 3 */
     uint64_t last_number; /* in that count */
     uint64_t filled;
+    uint64_t amounts;     /* other than zero, in a custom column or one of payments */
     uint64_t ids;         /* UUIDs */
     uint64_t codes;       /* valid chapter codes */
     bool canonical;       /* has the field's standard name */

@@ -181,8 +181,10 @@ void values_set_path(struct values *values, const char *path)
 }
 
 void values_set_federation(struct values *values, const struct classes *classes,
-                           const struct chapter_list *chapters, int32_t year_ends)
+                           const struct chapter_list *chapters, int32_t year_ends,
+                           int32_t today)
 {
+    values->reading.node_today = today != 0 ? today : values->reading.today;
     values->reading.year_ends = year_ends;
     values->reading.classes = classes;
     values->reading.chapters = chapters;
@@ -191,6 +193,11 @@ void values_set_federation(struct values *values, const struct classes *classes,
 void values_set_scheduled(struct values *values)
 {
     values->reading.scheduled = true;
+}
+
+void values_set_mirrored(struct values *values)
+{
+    values->reading.mirrored = true;
 }
 
 void values_set_marks_left(struct values *values)
@@ -238,6 +245,7 @@ static void count_values(struct values *values, const struct csv_row *row)
         }
         if (set->incomplete)
             look_at_rest(values, row, i);
+        paid_entries_look(&values->survey.column[i], row->cells[i]);
     }
 }
 

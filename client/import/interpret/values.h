@@ -31,12 +31,15 @@ void values_free(struct values **values);
 /* Give the name of the file, which can say that its people are unsubscribed.  path must stay
  * valid. */
 void values_set_path(struct values *values, const char *path);
-/* Give the classes that HQ has declared, at HQ the chapters, and the last day of the membership
- * year.  The lists must stay valid. */
+/* Give the classes that HQ has declared, at HQ the chapters, the last day of the membership
+ * year, and the daemon's date or 0.  The lists must stay valid. */
 void values_set_federation(struct values *values, const struct classes *classes,
-                           const struct chapter_list *chapters, int32_t year_ends);
+                           const struct chapter_list *chapters, int32_t year_ends,
+                           int32_t today);
 /* Say that a program sends the list, so that a new category costs only its own rows. */
 void values_set_scheduled(struct values *values);
+/* Say that the list is a mirror, in which an empty cell clears a field. */
+void values_set_mirrored(struct values *values);
 /* Say that the last column is not from the file.  It sets the status and becomes no field. */
 void values_set_marks_left(struct values *values);
 /* Give the canonical rows a status column, even if the file says nothing about a status.  With

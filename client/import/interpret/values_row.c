@@ -387,7 +387,8 @@ static struct slice make_expires(struct values *values, const struct csv_row *ro
                                  size_t column)
 {
     const struct row_status *row_status = &values->row_status;
-    struct slice cell = values->layout.column[column].from == COLUMN_NONE
+    struct slice cell = values->layout.column[column].from == COLUMN_NONE ||
+                                row_status->life_said == LIFE_SAID_AS_END
                             ? SLICE_NONE
                             : read_cell(values, row, column);
     char date[DATE_TEXT_SIZE];
@@ -505,7 +506,8 @@ const struct csv_row *values_row(struct values *values, const struct csv_row *ro
 bool values_never_expires(const struct values *values)
 {
     return !values->rules.exported && !values->row_status.leaves &&
-           row_status_never_ends(&values->status_columns, values->file_row);
+           (values->row_status.for_life ||
+            row_status_never_ends(&values->status_columns, values->file_row));
 }
 
 void values_end_pass(struct values *values)

@@ -61,3 +61,26 @@ bool choice_is_nothing(struct slice text)
     return folded[0] == '\0' || vocabulary_has("nothing", text) ||
            vocabulary_has("no_end", text);
 }
+
+bool choice_is_for_life(struct slice text)
+{
+    if (text.size == 0)
+        return false;
+    /* "Spouse of life member" and "Former honorary member" are none. */
+    return vocabulary_has("for_life_alone", text) ||
+           (vocabulary_within("for_life", text) && !vocabulary_within("outsider", text) &&
+            !vocabulary_within("former", text) && !vocabulary_within("other_person", text));
+}
+
+bool choice_is_exempt(struct slice text)
+{
+    return text.size > 0 &&
+           (vocabulary_within("exempt", text) || choice_is_for_life(text) ||
+            (vocabulary_has("no_end", text) && !vocabulary_has("never", text)));
+}
+
+bool choice_is_honorary_office(struct slice text)
+{
+    return text.size > 0 && vocabulary_within("office", text) &&
+           vocabulary_within("for_life_alone", text) && !choice_is_for_life(text);
+}

@@ -4,6 +4,7 @@
 
 #include "client/csv/write.h"
 #include "proto/members/application.h"
+#include "proto/members/life.h"
 
 void linked_derive(const struct import *import, const struct import_member *member,
                    const struct plan *plan, struct layers *out_layers)
@@ -21,7 +22,9 @@ void linked_derive(const struct import *import, const struct import_member *memb
     for (size_t i = 0; plan != NULL && i < plan->change_count; i++) {
         const char *name = import->columns.column[plan->changes[i].column].name;
 
-        layers_edit(out_layers, name)->own = plan->changes[i].text;
+        layers_edit(out_layers, name)->own = plan->changes[i].column == import->columns.expires
+                                                 ? life_expires(plan->changes[i].text)
+                                                 : plan->changes[i].text;
     }
     if (plan != NULL && plan_change_of(plan, import->columns.status) != NULL)
         state.applied_s = 0; /* the new answer is later than any application */
@@ -76,6 +79,8 @@ void linked_prepare(struct import *import, const struct csv_row *row,
                            (from < import->file_row->count &&
                             slice_equal(csv_restore(import->file_row->cells[from]), shown));
     }
+    if (plan->for_life) /* its cell looks empty */
+        plan->repeats[columns->expires] = false;
     plan->enters = existing_is_waiting(member) && columns_cell(row, columns->name).size > 0 &&
                    !plan->repeats[columns->name];
     if (plan->enters && columns->status != COLUMN_NONE) /* "pending" must be sent */

@@ -45,17 +45,21 @@ static void find_in_update(struct import *import, bool has_status, bool several)
     const bool has_left_on = columns_cell(import->file_row, left_on).size > 0;
     struct plan *plan = &import->plan;
     const enum member_status was = member_status_of(plan->stored.status);
+    const struct row_status *says = values_row_status(import->row_values);
+    const bool has_paid = says->undated && says->paid_until == 0 &&
+                          values_status_columns(import->row_values)->entries.at != COLUMN_NONE;
 
     plan->end_withdrawn = has_own_cell(import, import->columns.expires)
                               ? values_never_expires(import->row_values)
                               : has_left_on && !has_status && notice_changed(import, left_on);
-    plan->end_withdrawn |= values_row_status(import->row_values)->paid_until == DATE_MAX;
+    plan->end_withdrawn |= says->paid_until == DATE_MAX;
     if (has_status || import->columns.status == COLUMN_NONE)
         return;
     /* A date of leaving that has passed would have given the row a status. */
-    plan->status_as_new = was == MEMBER_LEFT
-                              ? has_left_on || (several && left_on != COLUMN_NONE)
-                              : was == MEMBER_LAPSED && (import->lapse || plan->end_withdrawn);
+    plan->status_as_new =
+        was == MEMBER_LEFT
+            ? has_left_on || (several && left_on != COLUMN_NONE)
+            : was == MEMBER_LAPSED && (import->lapse || plan->end_withdrawn || has_paid);
 }
 
 void outdated_find(struct import *import, const struct csv_row *row, bool several,

@@ -12,6 +12,7 @@
 #include "client/import/text.h"
 #include "client/output/json.h"
 #include "proto/base/mp_fields.h"
+#include "proto/members/life.h"
 #include "proto/members/person.h"
 
 #define SAMPLES_SHOWN 3
@@ -132,7 +133,7 @@ static uint8_t group_of(const struct import *import, const struct import_member 
     if (status.size == 0 ? plan == NULL : member_status_of(status) != MEMBER_ACTIVE)
         return UNCOUNTED;
     return outcome_group(&import->classes, shown(import, member, plan, CLASS_FIELD),
-                         shown(import, member, plan, "expires"));
+                         life_expires(shown(import, member, plan, "expires")));
 }
 
 void preview_count_member(struct import *import, const struct import_member *member,
@@ -153,7 +154,8 @@ void preview_count_return(struct import *import, const json_t *kept)
             texts[i] = shown(import, NULL, &import->plan, fields[i]);
     import->preview->groups[group_of(import, NULL, &import->plan)]--;
     if (texts[0].size == 0 || member_status_of(texts[0]) == MEMBER_ACTIVE)
-        import->preview->groups[outcome_group(&import->classes, texts[1], texts[2])]++;
+        import->preview
+            ->groups[outcome_group(&import->classes, texts[1], life_expires(texts[2]))]++;
 }
 
 void preview_count_others(struct import *import)
@@ -290,10 +292,17 @@ json_t *preview_fields(const struct import *import, const struct import_member *
         const struct plan_change *change = &import->plan.changes[i];
         const char *name = import->columns.column[change->column].name;
 
-        set_field(fields, slice_of_text(name), change->text);
+        if (change->column == import->columns.expires) {
+            set_field(fields, slice_of_text(name), life_expires(change->text));
+            set_field(fields, slice_of_text(LIFE_FIELD),
+                      life_is(change->text) ? slice_of_text(LIFE_YES) : SLICE_NONE);
+        } else {
+            set_field(fields, slice_of_text(name), change->text);
+        }
     }
     for (size_t i = 0; member != NULL && member->layered && i < import->after.count; i++)
-        set_field(fields, import->after.fields[i].name, import->after.fields[i].shown);
+        if (!slice_is_text(import->after.fields[i].name, LIFE_FIELD))
+            set_field(fields, import->after.fields[i].name, import->after.fields[i].shown);
     if (member != NULL)
         (void)json_object_del(fields, member->mirror_field);
     (void)json_object_set(ordered, "name", json_object_get(fields, "name"));

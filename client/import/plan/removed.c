@@ -11,6 +11,7 @@
 #include "client/output/json.h"
 #include "proto/base/fnv.h"
 #include "proto/base/fold.h"
+#include "proto/members/life.h"
 #include "proto/members/mirrored.h"
 #include "proto/members/person.h"
 
@@ -231,6 +232,8 @@ enum status removed_bring_back(struct import *import, uint64_t line, json_t *mem
             (columns->column[i].chapters == NULL || plan_change_of(&import->plan, i) != NULL) &&
             (!made_here || strcmp(columns->column[i].name, "mail") != 0))
             (void)json_object_del(kept, columns->column[i].name);
+    if (columns->expires != COLUMN_NONE)
+        (void)json_object_del(kept, LIFE_FIELD);
     json_object_foreach_safe(kept, next, name, value)
     {
         if (!json_is_string(value) || (!made_here && strcmp(name, mark) == 0))

@@ -9,6 +9,7 @@
 #include "client/import/plan/row_dates.h"
 #include "client/import/plan/stale.h"
 #include "proto/base/text_add.h"
+#include "proto/members/life.h"
 
 #define FIELDS_SIZE 300
 
@@ -84,8 +85,8 @@ static void note_kept(struct import *import, const struct csv_row *row, size_t c
     if (slice_equal(cell.file, cell.here) ||
         (import->replans > 0 && is_listed(import, row->line, cell.field)))
         return;
-    if (cell.file.size == 0) /* a word such as "lifetime" */
-        cell.file = columns_cell(import->file_row, source_of(import, column));
+    if (life_expires(cell.file).size == 0 && source_of(import, column) != COLUMN_NONE)
+        cell.file = columns_cell(import->file_row, source_of(import, column)); /* a word */
     import->counts.kept++;
     import->counts.warnings += row_dates_is_warning(code);
     notices_add_cell(&import->notices, row->line, label, code, &cell,

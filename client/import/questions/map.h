@@ -28,6 +28,8 @@
 #define MAP_REASON_SIZE 256
 #define MAP_CLASS_PREFIX "class "
 #define MAP_CHAPTER_PREFIX "chapter "
+#define MAP_HAS_PAID "has_paid"     /* see interpret/paid_entries.h */
+#define MAP_PAID_UNTIL "paid_until" /* see plan/undated.h */
 #define MAP_NONE "none" /* in place of a class, a chapter, or the column that has the classes */
 
 /* What a line is about. */

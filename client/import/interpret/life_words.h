@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* life_words.h - Find the cells that say that a membership is for life.
+ *
+ * These are the end date, the status, the category, the class and a payment.  An export has
+ * only the first, because its other columns do not say whether a life membership still runs. */
+#ifndef CHAPTERCTL_LIFE_WORDS_H
+#define CHAPTERCTL_LIFE_WORDS_H
+
+#include "client/import/interpret/payments.h"
+
+struct life_words {
+    const struct reading *reading;
+    const struct payments *payments;
+    size_t end_at, entries_at; /* may be COLUMN_NONE */
+    bool any; /* one of the counted values of the columns below has such a word */
+    size_t count;
+    size_t columns[3]; /* those that may have one */
+    struct memo known;
+};
+
+enum life_said {
+    LIFE_UNSAID,
+    LIFE_SAID_BESIDE, /* in another cell than the end date */
+    LIFE_SAID_AS_END
+};
+
+/* Prepare a zeroed struct.  The pointers must stay valid.
+ * entries_at is the column of paid_entries.h. */
+void life_words_begin(struct life_words *words, const struct reading *reading,
+                      const struct payments *payments, size_t entries_at);
+enum life_said life_words_read(struct life_words *words, const struct csv_row *row);
+
+#endif

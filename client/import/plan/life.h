@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* life.h - Let a row begin a membership for life, and keep a date from ending one.
+ *
+ * In a plan, the end date of a life member is LIFE_WORD (proto/members/life.h).  So the rules
+ * for stale cells and for renewals cover it like a date that is later than any other.  decide.c
+ * calls this module for each row. */
+#ifndef CHAPTERCTL_PLAN_LIFE_H
+#define CHAPTERCTL_PLAN_LIFE_H
+
+#include "client/import/state.h"
+
+/* Set for_life in import->plan from the current row, and forget the previous row. */
+void life_next_row(struct import *import);
+/* Replace a member's end date by the end, in import->values and in the plan's stored term. */
+void life_prepare(struct import *import, const struct csv_row *row,
+                  const struct import_member *member);
+/* Plan a member's row again if it must not end a life membership, or give one to a leaver. */
+void life_keep(struct import *import, const struct csv_row *row,
+               const struct import_member *member);
+
+#endif

@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* undated.c - Count the rows without an end, and what each answer would do to them. */
+#include "client/import/plan/undated.h"
+
+#include "client/import/interpret/claims.h"
+#include "client/import/interpret/row_status.h"
+#include "client/import/settings.h"
+#include "proto/base/date.h"
+#include "proto/members/life.h"
+
+/* Check whether a custom column looks like dates, amounts, receipt numbers or ticks. */
+static bool may_say_who_paid(const struct survey *survey, size_t at)
+{
+    const struct survey_column *column = &survey->column[at];
+
+    if (column->holds != HOLDS_OWN || column->spare != HOLDS_OWN || column->filled == 0 ||
+        column->secret || survey_counts_rows(column))
+        return false;
+    return profile_mostly(&column->profile, SHAPE_DATE)
+               ? column->profile.shapes[SHAPE_LONG_AGO] == 0
+               : !profile_mostly(&column->profile, SHAPE_FULL_NAME) ||
+                     profile_has_few(&column->profile);
+}
+
+void undated_begin(struct undated *undated, const struct import *import)
+{
+    const struct status_columns *columns = values_status_columns(import->row_values);
+    const struct reading *reading = columns->reading;
+    const struct slice answer = map_setting(import->map, MAP_PAID_UNTIL);
+
+    undated->has_passed = answer.size > 0 && columns->paid_until == 0;
+    undated->must_ask = undated->has_passed || (answer.size == 0 && import->earlier.had_paid);
+    /* A complete list ends memberships by itself, so it needs no dates. */
+    undated->may_ask = import->has_life_marks && reading->year_ends != 0 &&
+                       columns->paid_until == 0 && !slice_is_text(answer, MAP_NONE) &&
+                       (undated->must_ask || (import->fee != FEE_HQ &&
+                                              import->mode != PLAN_MIRROR && !import->lapse));
+    if (!undated->may_ask)
+        return;
+    undated->ends[0] = year_day_next(reading->year_ends, reading->node_today);
+    undated->ends[1] = year_term_end(reading->node_today, 12, reading->year_ends);
+    undated->end_count = undated->ends[1] == undated->ends[0] ? 1 : 2;
+    for (size_t at = 0;
+         at < reading->survey->count && columns->entries.at == COLUMN_NONE &&
+         !columns->entries.only_new && undated->column_count < UNDATED_COLUMNS_MAX;
+         at++)
+        if (may_say_who_paid(reading->survey, at))
+            undated->columns[undated->column_count++] = (struct undated_column){
+                .at = at,
+                .has_dates = profile_mostly(&reading->survey->column[at].profile, SHAPE_DATE),
+                .rules = date_columns_rules(columns->dates, at)
+            };
+}
+
+static void count_payment_day(struct undated_column *column, const struct reading *reading,
+                              struct slice cell)
+{
+    struct date_rules rules = column->rules;
+    int32_t day;
+
+    for (size_t i = 0; i < COUNT_OF(column->paid) && cell.size > 0; i++) {
+        if (column->rules.order == DATES_UNDECIDED)
+            rules.order = i == 0 ? DATES_DAY_FIRST : DATES_MONTH_FIRST;
+        if (date_days(cell, &rules, &day))
+            column->paid[i] +=
+                year_term_end(day, 12, reading->year_ends) >= reading->node_today;
+        else
+            column->unreadable[i]++;
+    }
+}
+
+static void count_entry(struct undated *undated, struct undated_column *column,
+                        const struct reading *reading, struct slice cell)
+{
+    uint8_t *entry = memo_of(&undated->entries, column->at, cell);
+
+    if (*entry == 0)
+        *entry = (uint8_t)paid_entries_read(&reading->survey->column[column->at], cell);
+    column->paid[0] += paid_entries_mean_paid(*entry, false);
+    column->paid[1] += paid_entries_mean_paid(*entry, true);
+}
+
+static void count_outcomes(struct undated *undated, const struct import *import)
+{
+    const struct paid_term stored = import->plan.stored;
+    const bool has_lapsed = member_status_of(stored.status) == MEMBER_LAPSED;
+    int32_t end;
+    const bool has_end = life_parse_end(stored.expires, &end);
+
+    for (size_t i = 0; i < undated->end_count && import->mode == PLAN_UPDATE; i++)
+        undated->renewed[i] += has_end ? end < undated->ends[i] : has_lapsed;
+    for (size_t i = 0; i < undated->column_count; i++) {
+        struct undated_column *column = &undated->columns[i];
+        const struct slice cell = columns_cell(import->file_row, column->at);
+
+        if (column->has_dates)
+            count_payment_day(column, values_reading(import->row_values), cell);
+        else
+            count_entry(undated, column, values_reading(import->row_values), cell);
+    }
+}
+
+void undated_count(struct undated *undated, const struct import *import,
+                   const struct import_member *member)
+{
+    const struct plan *plan = &import->plan;
+
+    if (!undated->may_ask || !values_row_status(import->row_values)->undated ||
+        plan->action == PLAN_REJECT ||
+        plan_status_after(plan, &import->columns) == MEMBER_LEFT ||
+        (member != NULL && values_status_columns(import->row_values)->entries.only_new))
+        return;
+    undated->rows++;
+    undated->added += member == NULL;
+    count_outcomes(undated, import);
+    /* A linked member's end follows HQ's record. */
+    if (plan_status_after(plan, &import->columns) != MEMBER_ACTIVE ||
+        plan->stored.expires.size > 0 ||
+        (member != NULL && (member->layered || import->mode == PLAN_LEAVE)))
+        return;
+    undated->endless++;
+    undated->newly += member == NULL || !member->active;
+}
+
+static void offer_ends(const struct undated *undated, struct questions *questions)
+{
+    char date[DATE_TEXT_SIZE];
+
+    for (size_t i = 0; i < undated->end_count; i++) {
+        const struct slice answer = slice_of_text(date_format(undated->ends[i], date));
+
+        if (undated->renewed[i] == 0)
+            questions_choice(questions, MAP_PAID_UNTIL, answer, "Paid until %s: all %llu", date,
+                             (unsigned long long)undated->rows);
+        else
+            questions_choice(questions, MAP_PAID_UNTIL, answer,
+                             "Paid until %s: all %llu, which renews %llu", date,
+                             (unsigned long long)undated->rows,
+                             (unsigned long long)undated->renewed[i]);
+    }
+}
+
+/* A column that tells nobody apart is no choice. */
+static void offer_column(const struct undated *undated, const struct survey *survey,
+                         const struct undated_column *column)
+{
+    char label[CLAIMS_LABEL_SIZE];
+
+    if (column->has_dates) {
+        const struct slice answer = claims_label(survey, column->at, label);
+        const uint64_t paid = column->paid[column->unreadable[1] < column->unreadable[0]];
+
+        questions_choice(survey->questions, "paid_on", answer,
+                         "\"%s\" is the day of the payment: %llu of %llu are paid up", label,
+                         (unsigned long long)paid, (unsigned long long)undated->rows);
+    } else if (column->paid[0] > 0 && column->paid[0] < undated->rows) {
+        paid_entries_offer(survey, (struct paid_entries){ .at = column->at }, column->paid[0],
+                           undated->rows);
+        if (paid_entries_are_amounts(&survey->column[column->at]))
+            paid_entries_offer(survey,
+                               (struct paid_entries){ .at = column->at, .is_debt = true },
+                               column->paid[1], undated->rows);
+    }
+}
+
+void undated_ask(const struct undated *undated, struct import *import)
+{
+    const struct status_columns *columns = values_status_columns(import->row_values);
+    struct questions *questions = &import->questions;
+
+    /* Another answer may yet give the rows their dates.  A terminal shows the questions one
+     * after the other, so the counts in this one would be out of date by its turn. */
+    if ((undated->must_ask ? undated->rows : undated->endless) == 0 ||
+        questions_count(questions->list, "waits") > 0 ||
+        (import->settings->prompts && json_array_size(questions->list) > 0))
+        return;
+    if (undated->has_passed)
+        questions_add(questions, "no-end", SLICE_NONE,
+                      "An earlier answer says that the people in this list have paid until "
+                      "%.*s. That date has passed. Until when have they paid now?",
+                      READING_TEXT(map_setting(import->map, MAP_PAID_UNTIL)));
+    else if (columns->entries.at != COLUMN_NONE || columns->entries.only_new)
+        questions_add(questions, "no-end", SLICE_NONE,
+                      "The list says who has paid, but not until when. When do those "
+                      "memberships end?");
+    else if (undated->endless == 0)
+        questions_add(questions, "no-end", SLICE_NONE,
+                      "The columns have changed since you said who has paid. Who has paid "
+                      "according to this list, and until when?");
+    else
+        questions_add(questions, "no-end", SLICE_NONE,
+                      "The list does not say when memberships end, so some would never end "
+                      "(%llu). Who has paid, and until when?",
+                      (unsigned long long)undated->endless);
+    for (size_t i = 0; i < undated->column_count; i++)
+        offer_column(undated, columns->reading->survey, &undated->columns[i]);
+    if (columns->entries.at == COLUMN_NONE && undated->added > 0 &&
+        undated->added < undated->rows)
+        questions_choice(questions, MAP_HAS_PAID, slice_of_text(PAID_NEW_MEMBERS),
+                         "Only new members get a date from this list: %llu of %llu",
+                         (unsigned long long)undated->added, (unsigned long long)undated->rows);
+    offer_ends(undated, questions);
+    questions_choice(questions, MAP_PAID_UNTIL, slice_of_text(MAP_NONE),
+                     "Give nobody an end date, and do not ask again");
+    questions_wait_if(questions,
+                      questions->unattended || (undated->newly == 0 && !undated->must_ask));
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* undated.h - Ask until when people have paid, if an import would leave them without an end.
+ *
+ * The rule goes by the import's result, whatever the headings are.  It holds only where a
+ * membership year is set.  The answer "paid_until = DATE" is asked for again once that date has
+ * passed, and "paid_until = none" holds for good.  decide.c calls this module. */
+#ifndef CHAPTERCTL_PLAN_UNDATED_H
+#define CHAPTERCTL_PLAN_UNDATED_H
+
+#include "client/import/state.h"
+
+#define UNDATED_COLUMNS_MAX 16 /* that are offered; a line of the map can name any other */
+
+struct undated {
+    bool may_ask;
+    bool has_passed;  /* the map has a date that no longer holds */
+    bool must_ask;    /* that, or the list had an answer under other headings */
+    uint64_t rows;    /* that do not say when the membership ends */
+    uint64_t added;   /* of those: the rows that add a member */
+    uint64_t endless; /* and those whose member has no end afterwards */
+    uint64_t newly;   /* of those: the rows whose member was not like that before */
+    size_t end_count; /* the dates that are offered */
+    int32_t ends[2];
+    uint64_t renewed[2]; /* by each of them */
+    size_t column_count; /* the columns that may say who has paid */
+    struct undated_column {
+        size_t at;
+        bool has_dates;
+        struct date_rules rules;
+        /* The rows that have paid.  Amounts are read as payments and as debts, and dates with
+         * the day and with the month first. */
+        uint64_t paid[2];
+        uint64_t unreadable[2]; /* dates */
+    } columns[UNDATED_COLUMNS_MAX];
+    struct memo entries;
+};
+
+/* Prepare a zeroed struct. */
+void undated_begin(struct undated *undated, const struct import *import);
+/* Count a planned row.  member may be NULL. */
+void undated_count(struct undated *undated, const struct import *import,
+                   const struct import_member *member);
+/* Ask after the last row, if there is a reason. */
+void undated_ask(const struct undated *undated, struct import *import);
+
+#endif
