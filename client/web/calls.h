@@ -22,7 +22,6 @@
     X("chapters.list", "", false)                                                              \
     X("chapters.resume", "chapter", true)                                                      \
     X("chapters.suspend", "chapter", true)                                                     \
-    X("classes", "", false)                                                                    \
     X("classes.set", "fields", true)                                                           \
     X("counts", "by", false)                                                                   \
     X("days.close", "date dry_run without", true)                                              \
@@ -49,7 +48,7 @@
     X("members.apply", "ops undoable bulk", true)                                              \
     X("members.find",                                                                          \
       "search chapter region status kind country tag days expires_from expires_to "            \
-      "class fields sort by order offset limit brief renews_here once overdue",                \
+      "class fields sort by order offset limit brief renews_here once overdue undated",        \
       false)                                                                                   \
     X("members.erase", "id", true)                                                             \
     X("members.get", "id", false)                                                              \
@@ -59,7 +58,8 @@
     X("members.merge", "id member", true)                                                      \
     X("members.merge_preview", "id member", false)                                             \
     X("members.remove", "ids confirm bulk dry_run", true)                                      \
-    X("members.renew", "ids date years confirm amount paid bulk dry_run renews_here", true)    \
+    X("members.renew", "ids date years confirm amount paid bulk dry_run renews_here undated",  \
+      true)                                                                                    \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id fields", false)                                                   \
     X("members.tag", "ids name bulk", true)                                                    \

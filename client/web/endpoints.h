@@ -18,6 +18,7 @@
     X("addresses", endpoint_addresses, ENDPOINT_LARGE, false)                                  \
     X("amount", endpoint_amount, ENDPOINT_SMALL, false)                                        \
     X("certificate", endpoint_certificate, ENDPOINT_SMALL, false)                              \
+    X("classes", endpoint_classes, ENDPOINT_SMALL, false)                                      \
     X("roll.check", endpoint_roll_check, ENDPOINT_SMALL, false)                                \
     X("roll.export", endpoint_roll_export, ENDPOINT_SMALL, false)                              \
     X("roll.look_up", endpoint_roll_look_up, ENDPOINT_SMALL, false)                            \

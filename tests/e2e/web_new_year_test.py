@@ -153,7 +153,6 @@ def renew_late(browser: Browser, node: Node, status: str) -> None:
         return member["status"], member["expires"]
 
     equal(standing(), (status, END))
-    browser.press("Members", "#menu a")
     browser.type("#search", "Ann Late")
     browser.press("Ann Late", ".results:not(.loading) tbody tr:only-child a")
     browser.sees("h1", "Ann Late")

@@ -3,7 +3,7 @@
 import { undoButton } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el, fill, replace } from "./dom.js";
-import { fieldName, fieldsOf, fieldValue, textOf } from "./fields.js";
+import { fieldName, fieldsOf, fieldValue, textOf, withEnd } from "./fields.js";
 import { _ } from "./language.js";
 import { say } from "./message.js";
 import { ask } from "./server.js";
@@ -11,16 +11,17 @@ import { drawConsequences } from "./written.js";
 
 /* Draw a reply to "members.merge_preview".  sides is [title, fields] for each of the two records. */
 export function drawMerge(preview, sides) {
-    const columns = [...sides, [_("After the merge"), preview.merged]];
+    const merged = withEnd(preview.merged);
+    const columns = [...sides.map(([title, fields]) => [title, withEnd(fields)]), [_("After the merge"), merged]];
     const drawCell = (field, text) => el("td", {}, text !== "" &&
-        el(text === textOf(preview.merged, field) ? "span" : "del", {}, el("bdi", {}, fieldValue(field, text))));
+        el(text === textOf(merged, field) ? "span" : "del", {}, el("bdi", {}, fieldValue(field, text))));
     const drawRow = (field) => el("tr", {}, el("th", { scope: "row" }, el("bdi", {}, fieldName(field))),
                                   columns.map(([, fields]) => drawCell(field, textOf(fields, field))));
 
     return el("div", { class: "merge" },
         el("table", {},
            el("thead", {}, el("tr", {}, el("td", {}), columns.map(([title]) => el("th", { scope: "col" }, title)))),
-           el("tbody", {}, fieldsOf({ ...preview.keep, ...preview.other }).map(drawRow))),
+           el("tbody", {}, fieldsOf({ ...withEnd(preview.keep), ...withEnd(preview.other) }).map(drawRow))),
         el("p", { class: "hint" }, _("Crossed-out values are dropped. The earliest join date, the latest end date and any unsubscription always stay.")),
         drawConsequences(preview));
 }

@@ -62,7 +62,7 @@ function drawNewDates(results) {
 }
 
 /* Return a function that shows in `place` what a renewal with the given terms would do. */
-function previewer(ids, place) {
+function previewer(ids, always, place) {
     let asked = 0;
 
     return async (terms) => {
@@ -72,7 +72,7 @@ function previewer(ids, place) {
 
         place.replaceChildren();
         for (const slice of terms === null ? [] : slices(ids, IDS_PER_PREVIEW)) {
-            await ask("members.renew", { ...terms, ids: slice, renews_here: true, dry_run: true })
+            await ask("members.renew", { ...terms, ...always, ids: slice, dry_run: true })
                 .then((answer) => results.push(...answer.results), (error) => { failure = error; });
             if (failure !== null || ticket !== asked || !place.isConnected) {
                 break;
@@ -84,9 +84,9 @@ function previewer(ids, place) {
     };
 }
 
-function drawPeriod(ids) {
+function drawPeriod(ids, always) {
     const newDates = el("div", { class: "new-dates", role: "status" });
-    const preview = previewer(ids, newDates);
+    const preview = previewer(ids, always, newDates);
     const onchange = () => {
         const years = period.querySelector("select").value;
         const day = until.querySelector("input");
@@ -125,7 +125,7 @@ function drawPayment(count) {
 async function send(ids, terms, progress) {
     const results = [];
     const run = await runBulk({ kind: "renew", ids, progress }, async (slice, bulk) =>
-        results.push(...(await ask("members.renew", { ...terms, ids: slice, renews_here: true, bulk })).results));
+        results.push(...(await ask("members.renew", { ...terms, ids: slice, bulk })).results));
 
     return { run, results, terms };
 }
@@ -173,11 +173,14 @@ function conclude(selection, { run, results, terms }) {
 export async function renew(selection) {
     const { ids } = selection;
     const progress = drawProgress();
+    /* Without a membership year, a missing end date is nothing to fix. */
+    const undated = selection.undated && (await ask("members.year")).ends;
+    const always = { renews_here: true, ...undated && { undated: true } };
     const outcome = await openDialog({
         title: titleOf(selection, _("Renew {name}"), n_("Renew {count} member", "Renew {count} members", ids.length)),
-        content: [drawPeriod(ids), drawPayment(ids.length), progress],
+        content: [drawPeriod(ids, always), drawPayment(ids.length), progress],
         confirm: _("Renew"),
-        run: ({ years, ...terms }) => send(ids, years === UNTIL ? terms : { ...terms, years: Number(years) }, progress),
+        run: ({ years, ...terms }) => send(ids, { ...terms, ...always, ...years !== UNTIL && { years: Number(years) } }, progress),
     });
 
     return outcome !== null && conclude(selection, outcome.result);

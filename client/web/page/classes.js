@@ -6,7 +6,7 @@ import { ask } from "./server.js";
 
 let latest = [];
 
-/* Resolve to [{name, label, votes}], sorted by name. */
+/* Resolve to [{name, label, votes, for_life}], sorted by name. */
 export async function fetchClasses() {
     latest = (await ask("classes")).rows.map((row) => ({ label: row.name, ...row }));
     return latest;
@@ -15,6 +15,9 @@ export async function fetchClasses() {
 /* Return what people call a class.  A class that was dropped has only its code. */
 export const className = (code) => !code || code === "none" ? _("No class")
     : latest.find(({ name }) => name === code)?.label ?? code;
+
+/* Check whether a class's name says that it is for life, as "Life member" does. */
+export const isLifeClass = (code) => latest.some(({ name, for_life: forLife }) => name === code && forLife);
 
 export const hasClasses = () => latest.length > 0;
 

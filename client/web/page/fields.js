@@ -4,6 +4,24 @@ import { className } from "./classes.js";
 import { el } from "./dom.js";
 import { _, country, date, locale } from "./language.js";
 
+/* The mark of a life member, and the end that it stands for (proto/members/life.h). */
+export const LIFE = "chapterd:life";
+const FOR_LIFE = "life";
+
+export const isForLife = (member) => Boolean(member[LIFE]) && !member.expires;
+
+/* Return a member for display, with "For life" as the value of "Paid until". */
+export const withEnd = (member) => isForLife(member) ? { ...member, expires: FOR_LIFE } : member;
+
+/* Do the same for the list of {field, before, after} of a change. */
+export function withEndChanges(changes) {
+    const [mark, dates = { field: "expires" }] = [LIFE, "expires"].map((name) => changes.find(({ field }) => field === name));
+    const endAt = (side) => dates[side] || (mark[side] ? FOR_LIFE : null);
+
+    return mark === undefined ? changes : [...changes.filter((change) => change !== mark && change !== dates),
+                                           { field: "expires", before: endAt("before"), after: endAt("after") }];
+}
+
 /* In the order in which they are shown. */
 const names = {
     name: _("Name"),
@@ -30,7 +48,7 @@ export const standardFields = Object.keys(names);
 /* The fields of a person who joined at headquarters (proto/members/application.h), and the import's own
  * names for a list's columns "Chapter" and "ID". */
 const otherNames = new Map([
-    ["local_group", _("Local group")], ["list_id", _("ID in the list")],
+    [LIFE, _("For life")], ["local_group", _("Local group")], ["list_id", _("ID in the list")],
     ["applies_to", _("Chapters applied to")], ["hq_number", _("Member number at headquarters")],
     ["hq_link", _("Link to headquarters")], ["hq_id", _("Record at headquarters")],
     ["hq_version", _("Version at headquarters")], ["hq_erased", _("Erased at headquarters")],
@@ -99,8 +117,11 @@ export function fieldValue(field, value) {
         return languageName(value);
     case "country":
         return country(value);
-    case "joined":
+    case LIFE:
+        return _("Yes");
     case "expires":
+        return value === FOR_LIFE ? _("For life") : date(value);
+    case "joined":
     case "renewal_note_date":
         return date(value);
     default:

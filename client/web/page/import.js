@@ -139,6 +139,7 @@ class Preview {
                el("div", {}, el("h2", { tabindex: "-1" }, picture.import === 0 ? _("Nothing was changed.")
                    : fill(_("{file} was imported"), { file: this.draft.name })), drawSums(picture)),
                el("a", { href: "#/members", class: "button main" }, _("Show the members"))),
+            drawOutcome(picture.preview.outcome),
             drawRejected(picture, this.drawSaveRejects()), drawKept(picture),
             drawWaiting(picture, _("These rows were left out. Import the file again and answer the questions.")));
     }

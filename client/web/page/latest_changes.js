@@ -4,7 +4,7 @@
  * Only a member's own chapter keeps earlier versions.  For another chapter's member, it is unknown what
  * changed or whether the member is new, so the list gives the status and paid-until date afterward. */
 import { el, fill, replace, update } from "./dom.js";
-import { fieldName, fieldValue, withoutLinkFields } from "./fields.js";
+import { fieldName, fieldValue, withEndChanges, withoutLinkFields } from "./fields.js";
 import { _, ago, date } from "./language.js";
 import { ask } from "./server.js";
 
@@ -17,11 +17,11 @@ function sayChange({ op, step, fields }) {
     if (step?.op === "add") {
         return _("Added");
     }
-    if (step?.who === "chapters") {
+    if (step?.who === "chapters" && !step.bulk) {
         return _("A chapter has received or answered the application");
     }
     if (step?.fields.length > 0) {
-        const names = withoutLinkFields(step.fields.map(({ field }) => field)).map(fieldName);
+        const names = withoutLinkFields(withEndChanges(step.fields).map(({ field }) => field)).map(fieldName);
 
         return fill(_("Changed: {fields}"), { fields: names.join(", ") });
     }

@@ -37,7 +37,6 @@ const attributes = new Map([
 ]);
 
 const hints = new Map([
-    ["expires", _("Leave empty if the membership does not expire.")],
     ["mail", _("With \"No\", the member is left out of mailings.")],
     ["tags", _("Separate tags with commas.")],
 ]);

@@ -4,9 +4,10 @@ import { fetchClasses } from "./classes.js";
 import { undoButton } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { busy, button, el, fill, replace } from "./dom.js";
-import { fieldName, fieldsOf, isLinked, isTagsField, LINK_NOTE, splitTags, textOf, withoutLinkFields } from "./fields.js";
+import { fieldName, fieldsOf, isLinked, isTagsField, LIFE, LINK_NOTE, splitTags, textOf, withoutLinkFields } from "./fields.js";
 import { field, FieldError, markField, unmarkFields } from "./forms.js";
 import { _, n_, number } from "./language.js";
+import { LifeControl } from "./life_control.js";
 import { chapterChoices, sharingHint } from "./member_applications.js";
 import { Control } from "./member_controls.js";
 import { Draft, MemberGone } from "./member_draft.js";
@@ -22,11 +23,12 @@ import { drawConsequences, warnings } from "./written.js";
 
 const TAGS_OFFERED = 12;
 
+const proposedEnd = async () => (await ask("members.year")).proposed ?? "";
+
 async function newMember() {
     const today = new Date().toLocaleDateString("sv"); /* 2026-12-31 */
-    const { proposed } = await ask("members.year");
 
-    return { kind: "individual", status: "active", joined: today, expires: proposed ?? "" };
+    return { kind: "individual", status: "active", joined: today, expires: await proposedEnd() };
 }
 
 function addControl(draft, name, value, special) {
@@ -69,6 +71,24 @@ function drawTagChoices(control, tags) {
 
     return offered.length > 0 && el("div", { class: "tag-choices", role: "group", "aria-label": _("Add a tag") },
         offered.map(({ tag }) => button(el("bdi", {}, tag), () => add(tag))));
+}
+
+/* Put the box "For life" below the end date.  Where headquarters gives that date, it can only be cleared. */
+async function addLifeBox(draft, values) {
+    const dates = draft.controls.get("expires");
+    const stored = textOf(values, LIFE);
+    const place = el("div", {});
+
+    if (values[LISTED]?.has("expires") || (dates.input.disabled && stored === "")) {
+        return;
+    }
+    const box = dates.input.disabled ? new LifeControl(stored, null, "")
+        : new LifeControl(values.expires ? "" : stored, dates, stored === "" ? "" : await proposedEnd());
+
+    draft.controls.set(LIFE, box);
+    dates.element.replaceWith(place);
+    place.append(dates.element, box.element);
+    draft.controls.get("member_class")?.element.addEventListener("change", ({ target }) => box.followClass(target.value));
 }
 
 function drawGroups(draft, values, facets, classes, page, chapters) {
@@ -162,6 +182,7 @@ export async function showForm(main, page, id) {
     const groups = drawGroups(draft, values, facets, await fetchClasses(), page, adding && page.isHq ? await chapterChoices() : []);
     let saved = false;
 
+    await addLifeBox(draft, values);
     const hasInput = () => !saved && [...draft.controls.values()].some(
         (control) => control.incomplete || control.value !== textOf(values, control.field));
 

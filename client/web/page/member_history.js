@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* member_history.js - Describe the changes to a member in words: who, when, from what to what. */
 import { button, el, fill } from "./dom.js";
-import { fieldName, withoutLinkFields } from "./fields.js";
+import { fieldName, withEndChanges, withoutLinkFields } from "./fields.js";
 import { _, time } from "./language.js";
 import { drawValue, groupsOf } from "./member_fields.js";
 
@@ -14,6 +14,9 @@ export const fileOf = ({ who, file }) => who === "source" ? _("the connected lis
 function titleOf({ op, who, bulk }) {
     if (who === "transfer" && op !== "edit") {
         return op === "add" ? _("Transferred from another chapter") : _("Transferred to another chapter");
+    }
+    if (who === "chapters" && bulk) {
+        return _("Taken from the member's chapter");
     }
     if (bulk === "undo") {
         return _("Change undone");
@@ -39,7 +42,8 @@ function authorOf({ who, automatic }) {
 /* Elsewhere, "answers" and "home" may be custom fields. */
 const answerTitles = { answers: _("Answers of the chapters"), home: _("Home chapter") };
 
-function drawDifferences({ op, who, fields: all }) {
+function drawDifferences({ op, who, fields: changes }) {
+    const all = withEndChanges(changes);
     const shown = withoutLinkFields(all.map(({ field }) => field));
     const fields = all.filter(({ field }) => shown.includes(field) || field === "hq_link");
     const order = groupsOf(fields.map(({ field }) => field)).flatMap((group) => group.fields);
@@ -67,7 +71,8 @@ export function drawChange(change, { brief = false } = {}) {
 
 export function drawHistory(report) {
     /* The member's page shows the chapters' answers in words. */
-    const changes = report.changes.filter(({ who, op, fields, gap }) => who !== "chapters" && (op !== "edit" || fields.length > 0 || gap));
+    const changes = report.changes.filter(({ who, bulk, op, fields, gap }) =>
+        (who !== "chapters" || bulk) && (op !== "edit" || fields.length > 0 || gap));
     const list = el("ol", { class: "history" });
     const showMore = () => {
         const items = changes.slice(list.children.length, list.children.length + PAGE_SIZE)

@@ -3,7 +3,7 @@
 import { approveMembers, chooseChapters, declineMembers, removeMembers, renewMembers, transferMembers } from "./actions.js";
 import { el, fill, replace } from "./dom.js";
 import { askToErase, erasedHere, showErasure } from "./erasure.js";
-import { drawStatus, fieldName, fieldsOf, isLinked, isTagsField, shownStatus, splitTags } from "./fields.js";
+import { drawStatus, fieldName, fieldsOf, isForLife, isLinked, isTagsField, LIFE, shownStatus, splitTags, withEnd } from "./fields.js";
 import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
 import { drawApplications, drawLinkNotes } from "./member_applications.js";
@@ -51,7 +51,8 @@ function drawDetails(member, page) {
 function drawSummary(member, own, linkNote, today) {
     return el("p", { class: "member-summary" }, drawStatus(shownStatus(member, today), linkNote),
               member.expires ? el("strong", {}, fill(_("Paid until {date}"), { date: date(member.expires) }))
-                             : own && el("span", {}, _("No expiry date")),
+                  : isForLife(member) ? el("strong", {}, _("For life")) : own && el("span", {}, _("No expiry date")),
+              member[LIFE] && linkNote === "renews-at-hq" && member.expires && el("span", {}, _("Life member of this chapter")),
               linkNote === "renews-at-hq" && el("span", {}, _("Renews at headquarters")),
               member.mail?.trim().toLowerCase() === "no" && el("span", {}, _("Unsubscribed from mailings")));
 }
@@ -72,7 +73,7 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
     const erasable = (own || (page.isHq && revoked)) && !page.readOnly;
     const chapter = nameOf(member.chapter);
     const changed = () => redraw(id);
-    const act = (text, work, look) => action(text, () => work({ page, ids: [id], name, member, changed }), look);
+    const act = (text, work, look) => action(text, () => work({ page, ids: [id], name, member, changed, undated: !member.expires }), look);
     const notes = el("div", {},
         revoked && el("p", { class: "note" }, fill(_("{chapter} is closed, so this record is not counted or used for mail."), { chapter })),
         !revoked && !own && el("p", { class: "detail" },
@@ -87,10 +88,10 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
            editable && el("div", { class: "tools" }, el("a", { class: "button", href: `#/member/${id}/edit` }, _("Edit")),
                           member.status === "pending"
                               ? !member[LISTED] && [act(_("Decline"), declineMembers), !question && act(_("Approve"), approveMembers, "main")]
-                              : !linkNote && !listRenews(member) && act(_("Renew"), renewMembers, "main"))),
+                              : !linkNote && !listRenews(member) && !isForLife(member) && act(_("Renew"), renewMembers, "main"))),
         notes,
         el("div", { class: "member-page" },
-           el("div", {}, applications, drawDetails(linkNote === "declined" ? { ...member, status: null } : member, page),
+           el("div", {}, applications, drawDetails(linkNote === "declined" ? { ...member, status: null } : withEnd(member), page),
                   el("p", { class: "screen-only" }, el("a", { href: `#/member/${id}/data` }, _("Who sees these details")))),
            el("div", {},
               el("details", { class: "card screen-only" }, el("summary", {}, _("More actions")),

@@ -174,7 +174,7 @@ class MemberTable {
         const actions = await import("./actions.js");
         const changed = () => this.#page.signal.aborted || this.load({ withLists: true });
 
-        return actions[name]({ ...members, page: this.#page, columns: this.#columns(), changed,
+        return actions[name]({ ...members, page: this.#page, columns: this.#columns(), changed, undated: this.#state.undated !== "",
                                tags: this.#lists.facets.tags.map(({ tag }) => tag) });
     }
 

@@ -136,7 +136,7 @@ const valueMeanings = { yes: _("Yes"), no: _("No"), no_mail: _("Unsubscribed"), 
 const settings = { dates: _("Dates"), calendar: _("Calendar"), names: _("Names with a comma"), sheet: _("Sheet"),
                    encoding: _("Character encoding"), header_row: _("Row with the headings"),
                    hidden_rows: _("Hidden rows"), hidden_columns: _("Hidden columns"),
-                   struck_rows: _("Struck-out rows") };
+                   struck_rows: _("Struck-out rows"), paid_until: _("Paid until") };
 const settingValues = new Map(Object.entries({
     dmy: _("Day first: 25/12/2020"), mdy: _("Month first: 12/25/2020"), ymd: _("Year first: 2020/12/25"),
     last_first: _("The last name comes first"), as_written: _("Keep as written"), none: _("None"),
@@ -148,6 +148,12 @@ function describe(list, line) {
 
     if (["member_class", "applies_to"].includes(left) && text === NO_CLASS) {
         return left === "applies_to" ? _("No column has the chapters") : _("No column has the class");
+    }
+    if (left === "has_paid" && !list.draft.labels.has(line)) {
+        const [, owed, column] = text.match(/^(no )?entry in (.*)$/s) ?? [];
+
+        return column === undefined ? text === "all" ? _("Everyone in the list has paid") : _("Only new members get a date from this list")
+            : fillText(owed ? _("An amount in \"{column}\" is still owed") : _("An entry in \"{column}\" means paid"), { column });
     }
     const meaning = left.startsWith("chapter ") ? left.slice("chapter ".length).replace(/^none$/, _("No chapter"))
         : left.startsWith("class ") ? className(left.slice("class ".length))

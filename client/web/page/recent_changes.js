@@ -2,7 +2,7 @@
 /* recent_changes.js - List the recent changes, imports and removed members.  All undoing is here. */
 import { counted, drawName, drawState, undoButton } from "./bulk.js";
 import { el, fill, replace } from "./dom.js";
-import { fieldName, fieldsOf } from "./fields.js";
+import { fieldName, fieldsOf, LIFE } from "./fields.js";
 import { _, locale, n_, time } from "./language.js";
 import { fileOf } from "./member_history.js";
 import { action, trouble } from "./message.js";
@@ -17,8 +17,8 @@ const PAGE_NAMES = 500;
 
 function describe({ kind, name, members, member_name: member }, nameOf) {
     const text = {
-        edit: new Map([["approve", _("Approved: {members}")], ["decline", _("Declined: {members}")]]).get(name) ??
-            _("Edit: {members}"),
+        edit: new Map([["approve", _("Approved: {members}")], ["decline", _("Declined: {members}")],
+                       ["adopt", _("Class or type taken from the chapter: {members}")]]).get(name) ?? _("Edit: {members}"),
         lapse: _("Marked as lapsed: {members}"),
         renew: _("Renewal: {members}"),
         tag: _("Tag \"{name}\" added: {members}"),
@@ -62,7 +62,7 @@ function drawAccepted({ accepted, members }) {
 
 /* "uid 1000" stands for anyone who used the computer's own account. */
 function drawEntry(entry, title, facts, control, ...more) {
-    const details = [time(entry.time), !/^(uid \d+|source)$/.test(entry.who) && entry.who, ...facts].filter(Boolean);
+    const details = [time(entry.time), !/^(uid \d+|source|chapters)$/.test(entry.who) && entry.who, ...facts].filter(Boolean);
 
     if (control) {
         control.setAttribute("aria-describedby", title.id);
@@ -76,7 +76,8 @@ function drawChange(change, page, nameOf, changed) {
     const { bulk, state, fields = [] } = change;
     const title = el("span", { id: `change-${bulk}` }, describe(change, nameOf));
 
-    return drawEntry(change, title, [fieldsOf(Object.fromEntries(fields.map((field) => [field, true]))).map(fieldName).join(", ")],
+    return drawEntry(change, title,
+        [fieldsOf(Object.fromEntries(fields.map((field) => [field === LIFE ? "expires" : field, true]))).map(fieldName).join(", ")],
         change.undoable && !page.readOnly &&
             undoButton(change, changed, state === "done" && !change.accepted ? _("Undo") : _("Undo the rest")),
         drawMembers(change, title.id));

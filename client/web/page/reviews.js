@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* reviews.js - Ask, one row at a time, whether an imported row or an applicant is an existing member. */
 import { busy, button, el, fill, replace } from "./dom.js";
-import { fieldName, fieldsOf, fieldValue, textOf } from "./fields.js";
+import { fieldName, fieldsOf, fieldValue, textOf, withEnd } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { say, trouble } from "./message.js";
 import { ask, pages } from "./server.js";
@@ -9,9 +9,10 @@ import { drawConsequences } from "./written.js";
 
 const isApplicant = (review) => review.fields.hq_link !== undefined;
 
-function drawPair({ fields: row, member }) {
+function drawPair({ fields: row, member: stored }) {
+    const member = stored && withEnd(stored);
     const sides = [[row.hq_link ? _("Applicant") : _("In the file"), row], member && [_("Existing member"), member]].filter(Boolean);
-    /* An applicant's class replaces the member's, even if the applicant has none. */
+    /* Headquarters does not always take the member's class for an applicant who has none. */
     const differs = (field) => new Set(sides.map(([, who]) => textOf(who, field))
         .filter((text) => text || (row.hq_link && field === "member_class"))).size > 1;
     const drawRow = (field) => el("tr", { class: differs(field) ? "differs" : null },

@@ -2,7 +2,8 @@
 /* table_columns.js - Choose the member table's columns, and draw its header and its rows. */
 import { openDialog } from "./dialog.js";
 import { el, fillText } from "./dom.js";
-import { answersOf, drawStatus, fieldName, fieldValue, isTagsField, LINK_NOTE, shownStatus, splitTags, standardFields, textOf } from "./fields.js";
+import { answersOf, drawStatus, fieldName, fieldValue, isTagsField, LINK_NOTE, shownStatus, splitTags, standardFields, textOf, withEnd }
+    from "./fields.js";
 import { _ } from "./language.js";
 import { recall, remember } from "./preferences.js";
 import { LAST_NAME } from "./table_state.js";
@@ -24,9 +25,9 @@ const usualOf = (page) =>
     ["status", "member_class", "expires", "email", ...page.isHq ? ["kind", "country"] : ["city", "country", "tags"]];
 
 /* The type says something only if it is not the usual one. */
-export const filledFields = (member) => Object.keys(member)
-    .filter((field) => member[field] && (field !== "kind" || member.kind !== "individual"))
-    .map((field) => isTagsField(field) ? "tags" : field);
+export const filledFields = (member) => Object.entries(withEnd(member))
+    .filter(([field, value]) => value && (field !== "kind" || value !== "individual"))
+    .map(([field]) => isTagsField(field) ? "tags" : field);
 
 /* The fields to show.  Those that are in use for the order or a filter are always among them. */
 export const columnsOf = (page, inUse, severalChapters, hasClasses, filled) =>
@@ -113,5 +114,5 @@ export function drawRow(member, columns, chapterName, today) {
         el("th", { scope: "row" },
            el("a", { href: `#/member/${member.id}`, id: `open-${member.id}` }, el("bdi", {}, nameOf(member)))),
         columns.slice(1).map((field) => el("td", { "data-field": field, "data-title": fieldName(field) },
-                                           drawValue(member, field, chapterName, today))));
+                                           drawValue(field === "expires" ? withEnd(member) : member, field, chapterName, today))));
 }

@@ -10,6 +10,7 @@ import { chapterOf, FILTERS, seesClasses } from "./table_state.js";
 const TYPING_PAUSE_MS = 150;
 const MONTHS_OFFERED = 13;
 const CUSTOM = "custom";
+const UNDATED = "undated";
 const BLANK = " "; /* selects the members who have no value */
 
 const byText = (options) => options.sort((a, b) => a[1].localeCompare(b[1], locale));
@@ -26,12 +27,12 @@ function expiryRanges() {
             [`${iso(0, today)}/${iso(0, today + 60)}`, _("In the next 60 days")],
             ...Array.from({ length: MONTHS_OFFERED }, (unused, month) =>
                 [`${iso(month, 1)}/${iso(month + 1, 0)}`, months.format(at(month, 1))]),
-            [CUSTOM, _("Other dates")]];
+            [UNDATED, _("No end date")], [CUSTOM, _("Other dates")]];
 }
 
 function drawExpiry(state, change) {
     const ranges = expiryRanges();
-    const range = `${state.from}/${state.to}`;
+    const range = state.undated === "" ? `${state.from}/${state.to}` : UNDATED;
     const value = ranges.some(([offered]) => offered === range) ? range : CUSTOM;
     const onDate = ({ target }) => {
         const [from, to] = dates.querySelectorAll("input");
@@ -43,7 +44,7 @@ function drawExpiry(state, change) {
         if (to.value !== "" && from.value > to.value) {
             markField(target, _("The range ends before it begins."));
         } else {
-            change({ from: from.value, to: to.value });
+            change({ from: from.value, to: to.value, undated: "" });
         }
     };
     const drawDate = (key, label) => field(key, label, {
@@ -52,13 +53,13 @@ function drawExpiry(state, change) {
     const dates = el("div", { class: "dates", hidden: value !== CUSTOM },
                      drawDate("from", _("From")), drawDate("to", _("To")));
     const onchange = ({ target }) => {
-        const [from, to] = target.value.split("/");
+        const [from, to] = target.value === UNDATED ? ["", ""] : target.value.split("/");
 
         dates.hidden = target.value !== CUSTOM;
         if (dates.hidden) {
             unmarkFields(dates);
             dates.querySelectorAll("input").forEach((input, at) => { input.value = [from, to][at]; });
-            change({ from, to });
+            change({ from, to, undated: target.value === UNDATED ? "yes" : "" });
         }
     };
 

@@ -2,7 +2,7 @@
 /* table_selection.js - Keep the members that are selected in the table, and offer actions on them. */
 import { hasClasses } from "./classes.js";
 import { button, el, fill, update } from "./dom.js";
-import { isLinked, isTagsField, LINK_NOTE } from "./fields.js";
+import { isForLife, isLinked, isTagsField, LINK_NOTE } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { action, warn } from "./message.js";
 import { LISTED, listRenews, markListed } from "./mirror.js";
@@ -12,6 +12,7 @@ import { idsOf } from "./table_requests.js";
 const ANSWERS = [[_("Approve"), "approveMembers", true], [_("Decline"), "declineMembers", true]];
 const ACTIONS = [
     [_("Renew"), "renewMembers", true],
+    [_("For life"), "setForLife", true],
     [_("Edit tags"), "tagMembers", true],
     [_("Set country"), "setCountry", true],
     [_("Set class"), "setClass", true],
@@ -184,7 +185,8 @@ export class Selection {
                           setCountry: hqDecides || listed[0]?.[LISTED].has("country"), mergeMembers: hqDecides,
                           setClass: hqDecides || !hasClasses() || listed[0]?.[LISTED].has("member_class"),
                           tagMembers: [...listed[0]?.[LISTED].keys() ?? []].some(isTagsField),
-                          renewMembers: listed.some(listRenews) || [...this.#members.values()].every((member) => member[LINK_NOTE]) };
+                          renewMembers: listed.some(listRenews) || [...this.#members.values()].every((member) => member[LINK_NOTE] || isForLife(member)),
+                          setForLife: !this.#view.request.undated };
         const offered = actions.filter(([, name, changes, needed = count]) => !useless[name] &&
             needed === count && (!changes || (own && !this.#page.readOnly)));
 

@@ -6,7 +6,8 @@
 import { addressOf } from "./navigation.js";
 
 export const PAGE_SIZE = 50;
-export const FILTERS = ["status", "class", "from", "to", "country", "tag", "kind", "chapter", "region", "field", "value", "renews"];
+export const FILTERS = ["status", "class", "from", "to", "country", "tag", "kind", "chapter", "region", "field", "value", "renews",
+                        "undated"];
 export const LAST_NAME = "last_name"; /* an order, but not a field */
 
 let lastAddress = "#/members";

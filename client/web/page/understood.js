@@ -2,7 +2,7 @@
 /* understood.js - Show what an import does with each row, and the totals. */
 import { className } from "./classes.js";
 import { button, el, fill, replace } from "./dom.js";
-import { drawStatus, fieldName, fieldValue, fieldsOf, textOf } from "./fields.js";
+import { drawStatus, fieldName, fieldValue, fieldsOf, textOf, withEnd } from "./fields.js";
 import { _, country, n_, number } from "./language.js";
 import { figures } from "./pieces.js";
 import { questionsOf } from "./questions.js";
@@ -59,7 +59,7 @@ export function drawRows({ look, title, hint, tool }, columns, rows, total) {
 }
 
 export function drawAdded(picture) {
-    const rows = acceptedRows(picture, "add");
+    const rows = acceptedRows(picture, "add").map((row) => ({ ...row, stored: withEnd(row.stored) }));
     const filledFields = ({ stored }) => Object.entries(stored).filter(([, value]) => value !== "");
     const drawCell = (field, value) => value && (field === "status" ? drawStatus(value)
                                                                     : el("bdi", {}, fieldValue(field, value)));

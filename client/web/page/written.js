@@ -15,8 +15,10 @@ export const warnings = {
     "status-kept": _("The membership is still not active, because a new date reactivates only"
       + " lapsed members. To count this member, choose \"Active\"."),
     "overdue": _("The date in \"Paid until\" has passed, so the membership is due to lapse."),
-    "end-gained": _("One of the two records has no end date. If this is a life member, empty \"Paid until\""
+    "end-gained": _("One of the two records has no end date. If this is a life member, tick \"For life\""
       + " after the merge."),
+    "life-kept": _("The member stays a life member, and the other record's end date is dropped."),
+    "end-filled": _("The member had no end date, so the membership now ends with the membership year."),
     "cut-off": _("The unsubscription is saved here, but headquarters does not accept this"
       + " chapter's changes at the moment. Ask headquarters to stop writing to this address."),
     "likely-duplicate": _("Another member has the same member number. Change one of the numbers, or merge the two records."),
