@@ -46,8 +46,11 @@ def compare_alarms(w, *undecided):
         status = w.f.nodes[code].status()
         own = [p.at[code] for p in w.model.people
                if code in p.at and p.at[code].status == "active"]
-        expected = {*undecided, *["lapses-waiting"] * bool(w.model.overdue_at(code)),
+        expected = {*undecided, "life-ends-at-hq",  # see compare_life_notices()
+                    *["lapses-waiting"] * bool(w.model.overdue_at(code)),
                     *["in-grace"] * (sum(map(w.model.expired, own)) > 5)}
+        if any(x.keeps_end for x in own):
+            expected.add("end-from-hq")
         if code == HQ and any(office != HQ and count > 5 and (w.model.today - date).days <= 7
                               for (office, date), count in w.removals.items()):
             expected.add("chapter-removals")
@@ -98,6 +101,7 @@ def compare_list(w, code, wanted, reader):
     found = collections.defaultdict(list)
     for row in rows(w.f.nodes[reader].control, chapter=code):
         row["linked_to"] = row.get("hq_id") if row.get("hq_link") != "ended" else None
+        row["for_life"] = "chapterd:life" in row
         found[row.get("name", row["id"])].append(row)
     for name in {**wanted, **found}:
         fields = wanted.get(name, ["status"])
@@ -114,6 +118,7 @@ def expected_list(w, code):
             wanted[person.name] = {field: text(value)
                                    for field, value in w.model.shown(person, code).items()}
             linked = person.at[code].linked and "kind" in wanted[person.name]
+            wanted[person.name]["for_life"] = person.at[code].life
             wanted[person.name]["linked_to"] = w.ids[HQ][person.name] if linked else None
     return wanted
 
@@ -124,6 +129,37 @@ def compare_people(w, reader=None):
     for code in w.online():
         eventually(w, compare_list, code, expected_list(w, code), reader or code)
     wait_for_copies(w)
+    check_endless(w)
+
+
+def check_endless(w):
+    """Where a year is set, no step begins or ends an endless membership, unless it says so
+    itself, is a mirror's, or leaves a notice.  The lists have just been compared with the model.
+
+    An end date or a status that is given by hand says so, and the model has no other way to lose
+    the mark.  So what is left to check of a life member is the notice about HQ's date."""
+    endless, begun = set(), []
+    for person in w.model.people:
+        for code, own in person.at.items():
+            if not (own.linked or own.expires) and w.model.is_active(person, code):
+                endless.add(person)
+                if (w.model.year(code)[0] and not own.life
+                        and person not in w.endless | w.model.explained):
+                    begun.append(person.name)
+    equal("memberships that have become endless", begun, [], begun)
+    w.endless = endless
+    w.model.explained.clear()
+
+
+def compare_life_notices(w):
+    for code in w.online()[1:]:
+        names = [p.name for p in w.model.people if code in p.at and p.at[code].life
+                 and p.at[code].linked and "kind" in w.model.shown(p, code) and p.at[HQ].expires]
+        notices = w.f.nodes[code].ask("status")["notices"]
+        equal("life members of %s who are told of an end date at HQ" % code,
+              sum(x["values"]["count"] for x in notices if x["code"] == "life-ends-at-hq"),
+              len(names), names)
+        w.seen["life ends at HQ"] += len(names)
 
 
 def compare_endings(w):

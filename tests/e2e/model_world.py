@@ -13,7 +13,7 @@ from membership_model import HQ, Office, Person, Society
 FEATURES = ("HQ first", "chapter first", "fee at HQ", "fee at chapter", "fee setting", "own year",
             "inherited year", "grace", "class", "paid-up", "mirror at HQ", "mirror at chapter",
             "API", "merge at HQ", "merge at chapter", "transfer", "dissolution", "erasure", "undo",
-            "offline", "New Year")
+            "offline", "New Year", "life")
 PAIRS = set(itertools.combinations(FEATURES, 2))
 GIVEN_NAMES = ("Ada Boris Chloe Diego Emma Farid Greta Hugo Ines Jamal Keiko Louis Maria Nils Omar "
                "Paula Rosa Sven Tariq Vera Yusuf Zoe").split()
@@ -47,6 +47,7 @@ class World(contextlib.ExitStack):
         self.apis = {}
         self.removals = collections.Counter()  # by office and date
         self.grace_in_file = set()  # the offices whose chapterd.conf has the grace period
+        self.endless = set()  # the people whose membership had no end, as last compared
         self.results = {}  # what a lost disk must not change
         self.lost_rolls = set()  # (office, date), as an alarm has named them
 
