@@ -27,7 +27,7 @@ static bool is_unanswered(const struct change *record, const char *code)
 bool first_answer_waits(struct node *node, const struct change *record, uint32_t feed,
                         const struct linked_member *member)
 {
-    return !member->state.known && feeds_mark(node, feed, TIER_HQ)->seq < member->seq &&
+    return feeds_mark(node, feed, TIER_HQ)->seq < member->seq &&
            is_unanswered(record, node->feeds->list[feed]->stored.origin);
 }
 
@@ -48,6 +48,7 @@ static bool read_answer(struct node *node, const struct change *record, struct l
 
     if (feed == NO_PEER || !hq_links_find(node, feed, record->id, &member) ||
         !member.state.known || member.state.held || member.status == MEMBER_PENDING ||
+        first_answer_waits(node, record, feed, &member) ||
         !typed_records_get(node, feed, RECORD_MEMBER, member.id, &row))
         return false;
     layers_read((struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },

@@ -54,6 +54,35 @@ def test_hq_takes_the_class_and_the_kind_once():
         equal(record(hq, people[1])["kind"], "individual")
 
 
+def test_a_later_answer_gives_no_class():
+    with federation() as (f, hq, fr):
+        ida = fr.add(**row("Ida Graf"))["id"]
+        person = sign_up(hq, "Ida Graf", "fr")
+        answered(hq, person)
+        for status in "suspended", "active":
+            fr.ctl("members", "edit", ida, "member_class=student", "status=" + status)
+            check("member_class" not in answered(hq, person, status), "HQ decides from now on")
+
+
+def test_a_relayed_answer_waits_for_the_class():
+    with federation() as (f, hq, fr):
+        lu = f.join("lu")
+        people = [sign_up(hq, name, "fr") for name in ("Ida Graf", "Tom Ford")]
+        ida, tom = (linked(fr, person, status="pending")["id"] for person in people)
+        fr.ctl("members", "edit", ida, "member_class=regular")
+        f.agree()
+        hq.stop()
+        fr.ctl("members", "edit", tom, "status=active")
+        fr.ctl("members", "edit", ida, "member_class=student", "status=active")
+        becomes(lu, ida, status="active")
+        fr.stop()
+        hq.start()
+        becomes(hq, people[0], home="fr")  # by way of lu, which does not get the class
+        fr.start()
+        becomes(hq, people[0], answers="fr:active", member_class="student")
+        becomes(hq, people[1], answers="fr:active", member_class=None)
+
+
 def test_a_reviewed_link_keeps_the_class():
     with federation() as (f, hq, fr):
         fr.add(**row("Ida Graf", member_class="student"))
@@ -119,6 +148,14 @@ def test_a_life_member_is_told():
         hq.ctl("members", "edit", person, "expires=life")
         f.hurry_until(lambda: not alarm(fr, "life-ends-at-hq"), MENDED, "the notice goes")
         becomes(fr, ida, status="active", expires=None)
+
+
+def test_a_linked_member_needs_no_end_date():
+    with federation() as (f, hq, fr):
+        for name in "Ida Graf", "Tom Ford":
+            fr.add(**row(name, expires=None))
+        linked(fr, sign_up(hq, "Ida Graf", "fr", expires="life"), hq_link="home")
+        equal([x["name"] for x in fr.json("members", "list", "--undated")], ["Tom Ford"])
 
 
 def test_hqs_end_date_stays():
