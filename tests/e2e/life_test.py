@@ -219,6 +219,14 @@ def test_the_former_date_is_stale(c):
 
 
 @story
+def test_the_former_word_is_stale(c):
+    c.sheet(expires="lifetime")
+    c.edit("expires=" + THIS)
+    equal(kept(c.sheet(expires="lifetime")), [(2, "expires", "lifetime", THIS)])
+    has_no_life(c, expires=THIS)
+
+
+@story
 def test_a_program_does_not_end_it(c):
     c.sheet(expires="lifetime")
     with api_of(c.node) as api:
