@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* new_links.h - Tell in HQ's preview which of the chapters' members a list would link.
  *
- * decide.c notes each planned row, and then has the named chapters' members compared. */
+ * decide.c notes each planned row, and then has the named chapters' members compared.  An
+ * applied import tells only of the classes that HQ's records will take from the chapters. */
 #ifndef CHAPTERCTL_PLAN_NEW_LINKS_H
 #define CHAPTERCTL_PLAN_NEW_LINKS_H
 
