@@ -139,10 +139,16 @@ def test_a_newcomer_in_a_list_of_addresses(c):
     c.sheet(expires="2029-12-31")
     c.people.append(newcomer)
     offered = choices(look(c, rows(c)))
-    check(offered["has_paid = new members"].endswith("1 of 12"), offered)
+    check(offered["has_paid = undated"].endswith("1 of 12"), offered)
     check(offered["paid_until = " + THIS].endswith("all 12, which renews 1"), offered)
-    load(c.node, rows(c), "--answer", "has_paid = new members", *UNTIL)
+    load(c.node, rows(c), "--answer", "has_paid = undated", *UNTIL)
     equal(standing(c), {("active", THIS): 11, ("lapsed", "2029-12-31"): 1})
+    c.node.federation.pass_to("2032-01-10 12:00")
+    listed = [*rows(c), {**rows(c)[0], "Name": "Ida Graf", "E-mail": "ida@example.org"}]
+    check(choices(load(c.node, listed))["paid_until = " + NEXT].endswith("all 1"), "a script")
+    equal(undated(c.node), ["Ida Graf"])
+    equal(load(c.node, listed, "--answer", "paid_until = " + NEXT)["changed"], 1)
+    equal(undated(c.node), [])
 
 
 @story

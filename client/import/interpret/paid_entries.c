@@ -73,11 +73,11 @@ struct paid_entries paid_entries_find(const struct survey *survey)
         if (spelling_exact_key(phrase_of(survey, entries, phrase)) == spelling_exact_key(line))
             return entries;
     }
-    const bool only_new = slice_is_text(line, PAID_NEW_MEMBERS);
+    const bool only_undated = slice_is_text(line, PAID_UNDATED);
 
     return (struct paid_entries){ .at = COLUMN_NONE,
-                                  .only_new = only_new,
-                                  .is_missing = line.size > 0 && !only_new &&
+                                  .only_undated = only_undated,
+                                  .is_missing = line.size > 0 && !only_undated &&
                                                 !slice_is_text(line, "all") };
 }
 

@@ -9,13 +9,14 @@
 
 #include "client/import/interpret/survey.h"
 
-#define PAID_NEW_MEMBERS "new members" /* in place of a column: the rows that add a member */
+#define PAID_UNDATED                                                                           \
+    "undated" /* in place of a column: new members, and others without an end */
 
 struct paid_entries {
-    size_t at;       /* COLUMN_NONE if the map names no column of the file */
-    bool is_debt;    /* an entry means not paid */
-    bool only_new;   /* the map has PAID_NEW_MEMBERS */
-    bool is_missing; /* the map names a column that the file lacks */
+    size_t at;         /* COLUMN_NONE if the map names no column of the file */
+    bool is_debt;      /* an entry means not paid */
+    bool only_undated; /* the map has PAID_UNDATED */
+    bool is_missing;   /* the map names a column that the file lacks */
 };
 
 /* Count a cell when the file is first read. */

@@ -42,7 +42,7 @@ void undated_begin(struct undated *undated, const struct import *import)
     undated->end_count = undated->ends[1] == undated->ends[0] ? 1 : 2;
     for (size_t at = 0;
          at < reading->survey->count && columns->entries.at == COLUMN_NONE &&
-         !columns->entries.only_new && undated->column_count < UNDATED_COLUMNS_MAX;
+         !columns->entries.only_undated && undated->column_count < UNDATED_COLUMNS_MAX;
          at++)
         if (may_say_who_paid(reading->survey, at))
             undated->columns[undated->column_count++] = (struct undated_column){
@@ -100,6 +100,12 @@ static void count_outcomes(struct undated *undated, const struct import *import)
     }
 }
 
+bool undated_spares(const struct import *import, const struct import_member *member)
+{
+    return member != NULL && values_status_columns(import->row_values)->entries.only_undated &&
+           (!member->active || member->layered || import->plan.stored.expires.size > 0);
+}
+
 void undated_count(struct undated *undated, const struct import *import,
                    const struct import_member *member)
 {
@@ -108,10 +114,9 @@ void undated_count(struct undated *undated, const struct import *import,
     if (!undated->may_ask || !values_row_status(import->row_values)->undated ||
         plan->action == PLAN_REJECT ||
         plan_status_after(plan, &import->columns) == MEMBER_LEFT ||
-        (member != NULL && values_status_columns(import->row_values)->entries.only_new))
+        undated_spares(import, member))
         return;
     undated->rows++;
-    undated->added += member == NULL;
     count_outcomes(undated, import);
     /* A linked member's end follows HQ's record. */
     if (plan_status_after(plan, &import->columns) != MEMBER_ACTIVE ||
@@ -179,7 +184,7 @@ void undated_ask(const struct undated *undated, struct import *import)
                       "An earlier answer says that the people in this list have paid until "
                       "%.*s. That date has passed. Until when have they paid now?",
                       READING_TEXT(map_setting(import->map, MAP_PAID_UNTIL)));
-    else if (columns->entries.at != COLUMN_NONE || columns->entries.only_new)
+    else if (columns->entries.at != COLUMN_NONE || columns->entries.only_undated)
         questions_add(questions, "no-end", SLICE_NONE,
                       "The list says who has paid, but not until when. When do those "
                       "memberships end?");
@@ -194,11 +199,12 @@ void undated_ask(const struct undated *undated, struct import *import)
                       (unsigned long long)undated->endless);
     for (size_t i = 0; i < undated->column_count; i++)
         offer_column(undated, columns->reading->survey, &undated->columns[i]);
-    if (columns->entries.at == COLUMN_NONE && undated->added > 0 &&
-        undated->added < undated->rows)
-        questions_choice(questions, MAP_HAS_PAID, slice_of_text(PAID_NEW_MEMBERS),
-                         "Only new members get a date from this list: %llu of %llu",
-                         (unsigned long long)undated->added, (unsigned long long)undated->rows);
+    if (columns->entries.at == COLUMN_NONE && undated->endless > 0 &&
+        undated->endless < undated->rows)
+        questions_choice(questions, MAP_HAS_PAID, slice_of_text(PAID_UNDATED),
+                         "Only those without an end date get one from this list: %llu of %llu",
+                         (unsigned long long)undated->endless,
+                         (unsigned long long)undated->rows);
     offer_ends(undated, questions);
     questions_choice(questions, MAP_PAID_UNTIL, slice_of_text(MAP_NONE),
                      "Give nobody an end date, and do not ask again");

@@ -16,8 +16,7 @@ struct undated {
     bool has_passed;  /* the map has a date that no longer holds */
     bool must_ask;    /* that, or the list had an answer under other headings */
     uint64_t rows;    /* that do not say when the membership ends */
-    uint64_t added;   /* of those: the rows that add a member */
-    uint64_t endless; /* and those whose member has no end afterwards */
+    uint64_t endless; /* of those: the rows whose member has no end afterwards */
     uint64_t newly;   /* of those: the rows whose member was not like that before */
     size_t end_count; /* the dates that are offered */
     int32_t ends[2];
@@ -37,6 +36,8 @@ struct undated {
 
 /* Prepare a zeroed struct. */
 void undated_begin(struct undated *undated, const struct import *import);
+/* Check whether the answer PAID_UNDATED leaves a member out.  member may be NULL. */
+bool undated_spares(const struct import *import, const struct import_member *member);
 /* Count a planned row.  member may be NULL. */
 void undated_count(struct undated *undated, const struct import *import,
                    const struct import_member *member);

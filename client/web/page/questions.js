@@ -152,7 +152,7 @@ function describe(list, line) {
     if (left === "has_paid" && !list.draft.labels.has(line)) {
         const [, owed, column] = text.match(/^(no )?entry in (.*)$/s) ?? [];
 
-        return column === undefined ? text === "all" ? _("Everyone in the list has paid") : _("Only new members get a date from this list")
+        return column === undefined ? text === "all" ? _("Everyone in the list has paid") : _("Only those without an end date get one from this list")
             : fillText(owed ? _("An amount in \"{column}\" is still owed") : _("An entry in \"{column}\" means paid"), { column });
     }
     const meaning = left.startsWith("chapter ") ? left.slice("chapter ".length).replace(/^none$/, _("No chapter"))
