@@ -162,11 +162,15 @@ def test_words_among_amounts(c):
 
 
 @story
-def test_a_late_joiner_is_pointed_out(c):
-    load(c.node, rows(c)[:10], *UNTIL)
-    equal(warnings(load(c.node, rows(c)[:11])), [])
+def test_payments_late_in_the_year_are_pointed_out(c):
+    load(c.node, rows(c, "Amount")[:10], *BY_AMOUNT, *UNTIL)
+    equal(warnings(load(c.node, rows(c, "Amount"))), [])
     c.node.federation.pass_to("2031-12-10 12:00")
-    equal(warnings(load(c.node, rows(c))), ["renewed-by-answer"])
+    equal(warnings(load(c.node, rows(c, "Amount"))), [])
+    listed = rows(c, "Amount", ("30", "", "0"))
+    equal(warnings(load(c.node, listed)), ["answer-ending"])
+    equal(warnings(load(c.node, listed, "--answer", "paid_until = " + NEXT)), [])
+    equal(standing(c), {("active", NEXT): 4, ("lapsed", None): 8})
 
 
 @story

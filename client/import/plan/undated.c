@@ -4,6 +4,7 @@
 
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/row_status.h"
+#include "client/import/plan/row_dates.h"
 #include "client/import/settings.h"
 #include "proto/base/date.h"
 #include "proto/members/life.h"
@@ -111,10 +112,12 @@ void undated_count(struct undated *undated, const struct import *import,
 {
     const struct plan *plan = &import->plan;
 
-    if (!undated->may_ask || !values_row_status(import->row_values)->undated ||
-        plan->action == PLAN_REJECT ||
+    if (!values_row_status(import->row_values)->undated || plan->action == PLAN_REJECT ||
         plan_status_after(plan, &import->columns) == MEMBER_LEFT ||
         undated_spares(import, member))
+        return;
+    undated->any_changes |= plan->action != PLAN_SAME;
+    if (!undated->may_ask)
         return;
     undated->rows++;
     count_outcomes(undated, import);
@@ -168,11 +171,35 @@ static void offer_column(const struct undated *undated, const struct survey *sur
     }
 }
 
+/* Late in the year, a list's new entries may be payments for the next one. */
+static void warn_of_ending_answer(struct import *import)
+{
+    const struct status_columns *columns = values_status_columns(import->row_values);
+    const struct reading *reading = columns->reading;
+    char ends[DATE_TEXT_SIZE], next_end[DATE_TEXT_SIZE];
+
+    if (columns->paid_until == 0 || reading->year_ends == 0 ||
+        !map_is_remembered(import->map, MAP_PAID_UNTIL))
+        return;
+    const int32_t term_end = year_term_end(reading->node_today, 12, reading->year_ends);
+
+    if (term_end <= columns->paid_until)
+        return;
+    import->counts.warnings++;
+    notices_add(
+        &import->notices, 0, NULL, ANSWER_ENDING,
+        "an earlier answer says that the people in this list have paid until %s, but a payment "
+        "today would last until %s. If the list has such payments, change the answer",
+        date_format(columns->paid_until, ends), date_format(term_end, next_end));
+}
+
 void undated_ask(const struct undated *undated, struct import *import)
 {
     const struct status_columns *columns = values_status_columns(import->row_values);
     struct questions *questions = &import->questions;
 
+    if (undated->any_changes)
+        warn_of_ending_answer(import);
     /* Another answer may yet give the rows their dates.  A terminal shows the questions one
      * after the other, so the counts in this one would be out of date by its turn. */
     if ((undated->must_ask ? undated->rows : undated->endless) == 0 ||

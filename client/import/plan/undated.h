@@ -15,6 +15,7 @@ struct undated {
     bool may_ask;
     bool has_passed;  /* the map has a date that no longer holds */
     bool must_ask;    /* that, or the list had an answer under other headings */
+    bool any_changes; /* one of the following rows adds or changes a member */
     uint64_t rows;    /* that do not say when the membership ends */
     uint64_t endless; /* of those: the rows whose member has no end afterwards */
     uint64_t newly;   /* of those: the rows whose member was not like that before */
@@ -41,7 +42,7 @@ bool undated_spares(const struct import *import, const struct import_member *mem
 /* Count a planned row.  member may be NULL. */
 void undated_count(struct undated *undated, const struct import *import,
                    const struct import_member *member);
-/* Ask after the last row, if there is a reason. */
+/* Ask or warn after the last row, if there is a reason. */
 void undated_ask(const struct undated *undated, struct import *import);
 
 #endif
