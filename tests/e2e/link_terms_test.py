@@ -101,8 +101,8 @@ def test_a_list_at_hq():
                            row("Omar Joly", applies_to="fr", expires=THIS, Rate="")],
                       "--answer", "member_class = Rate", "--answer", "class none = Full")
         warning, = result["warnings"]
-        check(warning["code"] == "links-take-class" and ": 1, such as Omar Joly." in warning["text"],
-              warning)
+        equal(warning["code"], "links-take-class")
+        check(": 1, such as Omar Joly." in warning["text"], warning)
         people = {x["name"]: x["id"] for x in hq.json("export")}
         equal({name: answered(hq, x).get("member_class") for name, x in people.items()},
               {"Ida Graf": None, "Omar Joly": "student"})

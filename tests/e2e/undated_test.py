@@ -174,6 +174,19 @@ def test_payments_late_in_the_year_are_pointed_out(c):
 
 
 @story
+def test_a_source_warns_of_its_standing_answer(c):
+    def run(listed):
+        write(c.node, listed)
+        return "".join(ctl(c.node, "source", "run")[1:])
+
+    ctl(c.node, "source", "set", write(c.node, rows(c, "Amount")), "--every", "30d", *BY_AMOUNT,
+        *UNTIL)
+    check("an earlier answer" not in run(rows(c, "Amount")), "the answer is new")
+    c.node.federation.pass_to("2031-03-20 12:00")
+    check("makes this member paid" in run(rows(c, "Amount", ("25", "25", ""))), "a late payer")
+
+
+@story
 def test_a_date_is_checked_and_spares_leavers(c):
     path = write(c.node, rows(c))
     equal(ctl(c.node, "import", path, "--answer", "paid_until = 31.12.2031", check=False)[0], 2)

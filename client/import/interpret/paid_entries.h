@@ -9,8 +9,8 @@
 
 #include "client/import/interpret/survey.h"
 
-#define PAID_UNDATED                                                                           \
-    "undated" /* in place of a column: new members, and others without an end */
+/* In place of a column: new members, and others without an end. */
+#define PAID_UNDATED "undated"
 
 struct paid_entries {
     size_t at;         /* COLUMN_NONE if the map names no column of the file */

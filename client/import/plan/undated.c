@@ -2,6 +2,8 @@
 /* undated.c - Count the rows without an end, and what each answer would do to them. */
 #include "client/import/plan/undated.h"
 
+#include <stdio.h>
+
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/row_status.h"
 #include "client/import/plan/row_dates.h"
@@ -101,13 +103,40 @@ static void count_outcomes(struct undated *undated, const struct import *import)
     }
 }
 
+/* Check whether an earlier import had the same "paid_until".  A source or a script gives it
+ * again at each run. */
+static bool has_earlier_answer(const struct import *import)
+{
+    char line[sizeof MAP_PAID_UNTIL " = " + DATE_TEXT_SIZE];
+
+    (void)snprintf(line, sizeof line, MAP_PAID_UNTIL " = %.*s",
+                   READING_TEXT(map_setting(import->map, MAP_PAID_UNTIL)));
+    return map_listed(import->remembered, line);
+}
+
+/* Nobody was asked about this member when the answer was given. */
+static void warn_of_renewal(struct import *import, uint64_t line)
+{
+    const struct plan_change *end = plan_change_of(&import->plan, import->columns.expires);
+
+    if (values_row_status(import->row_values)->paid_until == 0 || end == NULL ||
+        !has_earlier_answer(import))
+        return;
+    import->counts.warnings++;
+    notices_add(
+        &import->notices, line, NULL, RENEWED_BY_ANSWER,
+        "an earlier answer about this list makes this member paid until %.*s. If that is "
+        "wrong, change the answer or correct the row",
+        READING_TEXT(end->text));
+}
+
 bool undated_spares(const struct import *import, const struct import_member *member)
 {
     return member != NULL && values_status_columns(import->row_values)->entries.only_undated &&
            (!member->active || member->layered || import->plan.stored.expires.size > 0);
 }
 
-void undated_count(struct undated *undated, const struct import *import,
+void undated_count(struct undated *undated, struct import *import, uint64_t line,
                    const struct import_member *member)
 {
     const struct plan *plan = &import->plan;
@@ -117,6 +146,8 @@ void undated_count(struct undated *undated, const struct import *import,
         undated_spares(import, member))
         return;
     undated->any_changes |= plan->action != PLAN_SAME;
+    if (member != NULL && plan->action == PLAN_CHANGE)
+        warn_of_renewal(import, line);
     if (!undated->may_ask)
         return;
     undated->rows++;
@@ -178,8 +209,7 @@ static void warn_of_ending_answer(struct import *import)
     const struct reading *reading = columns->reading;
     char ends[DATE_TEXT_SIZE], next_end[DATE_TEXT_SIZE];
 
-    if (columns->paid_until == 0 || reading->year_ends == 0 ||
-        !map_is_remembered(import->map, MAP_PAID_UNTIL))
+    if (columns->paid_until == 0 || reading->year_ends == 0 || !has_earlier_answer(import))
         return;
     const int32_t term_end = year_term_end(reading->node_today, 12, reading->year_ends);
 

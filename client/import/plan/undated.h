@@ -39,8 +39,8 @@ struct undated {
 void undated_begin(struct undated *undated, const struct import *import);
 /* Check whether the answer PAID_UNDATED leaves a member out.  member may be NULL. */
 bool undated_spares(const struct import *import, const struct import_member *member);
-/* Count a planned row.  member may be NULL. */
-void undated_count(struct undated *undated, const struct import *import,
+/* Count a planned row, and warn if an earlier answer renews its member.  member may be NULL. */
+void undated_count(struct undated *undated, struct import *import, uint64_t line,
                    const struct import_member *member);
 /* Ask or warn after the last row, if there is a reason. */
 void undated_ask(const struct undated *undated, struct import *import);
