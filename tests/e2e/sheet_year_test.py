@@ -90,6 +90,8 @@ class Year:
     def load(self, sheet, *without):
         """Import a sheet, and return the positions of the rows that the import names."""
         fields = [x for x in [*HEADINGS, "member_class"] if x not in [*without, *self.without]]
+        # Otherwise the daemon may lapse someone between the dry run and the import.
+        self.node.ctl("members", "lapse", "--confirm")
         result = load(self.node, [{HEADINGS.get(x, x): row[x] for x in fields} for row in sheet])
         return {notice["row"] - 2 for notice in result["notices"]}
 
