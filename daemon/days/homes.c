@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* homes.c - Move HQ's members to the rows of their home chapters. */
 #include "daemon/days/homes.h"
+#include "daemon/core/freshness.h"
 #include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/shares.h"
@@ -8,7 +9,41 @@
 #include "daemon/records/today.h"
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/members/application.h"
+
+struct surveying {
+    const struct node *node;
+    struct feed_survey *survey;
+    struct headcount *by_home; /* NULL unless the records have a home */
+};
+
+static void add_head(struct headcount *count, const struct counted_member *member)
+{
+    count->active[member->kind - 1]++;
+    count->expired += member->expired;
+}
+
+static enum status survey_member(void *context, const struct counted_member *member)
+{
+    const struct surveying *surveying = context;
+    char home[CODE_SIZE];
+
+    if (member->counts)
+        add_head(&surveying->survey->unlinked, member);
+    else if (member->link == HQ_LINK_HOME)
+        add_head(&surveying->survey->labeled, member);
+    if (surveying->by_home == NULL ||
+        !slice_copy_text(mp_map_text(member->values[TIER_HQ], HOME_FIELD), home, sizeof home))
+        return OK;
+    const uint32_t feed = feeds_find(surveying->node, home);
+
+    if (feed != NO_PEER && application_takes_part(member->values))
+        add_head(&surveying->by_home[feed], member);
+    return OK;
+}
 
 const struct feed_survey *homes_survey(struct node *node, uint32_t feed)
 {
@@ -21,54 +56,103 @@ const struct feed_survey *homes_survey(struct node *node, uint32_t feed)
     const bool is_private =
         feed == node->feeds->own &&
         tiers_of_field(node->tier_config, slice_of_text("expires"), false) == TIER_CHAPTER;
-    struct breakdown breakdown;
+    const struct counting counting = { .feed = feed, .date = now.date };
+    struct surveying surveying = { .node = node, .survey = &now };
 
     if (!is_private && kept->date == now.date && feed_basis_equal(kept->basis, now.basis) &&
         memcmp(kept->seq, now.seq, sizeof now.seq) == 0)
         return kept;
+    if (node->self->is_hq && feed == node->feeds->own) {
+        surveying.by_home = node->surveys->by_home;
+        memset(surveying.by_home, 0, sizeof node->surveys->by_home);
+    }
     /* The totals must be available while a damaged row is being repaired. */
-    if (counting_by_class(node, feed, &(struct day_terms){ .date = now.date }, &breakdown) !=
-        OK)
+    if (counting_walk(node, &counting, survey_member, &surveying) != OK)
         now.date = 0;
-    now.unlinked_expired = breakdown_sum(&breakdown, HQ_LINK_NONE, now.unlinked).expired;
-    now.home_expired = breakdown_sum(&breakdown, HQ_LINK_HOME, now.home).expired;
     *kept = now;
     return kept;
 }
 
-/* The labels of a chapter that is offline can claim more members than HQ has left. */
-static void claim(const struct node *node, uint32_t feed, const uint32_t home[KINDS],
-                  uint32_t expired, struct homes *homes)
+static uint32_t take(uint32_t wanted, uint32_t *left)
+{
+    const uint32_t taken = wanted < *left ? wanted : *left;
+
+    *left -= taken;
+    return taken;
+}
+
+/* Show members in a feed's row, but no more than `*left`, which shrinks. */
+static void claim(uint32_t feed, struct headcount wanted, struct headcount *left,
+                  struct homes *homes)
+{
+    homes->expired[feed] += take(wanted.expired, &left->expired);
+    for (int kind = 0; kind < KINDS; kind++)
+        homes->moved[feed][kind] += take(wanted.active[kind], &left->active[kind]);
+}
+
+/* Take the members whom the chapters have claimed out of HQ's row, which has `all`. */
+static void leave_hq(const struct node *node, struct headcount all, struct homes *homes)
 {
     const uint32_t hq = feeds_find(node, "hq");
 
-    if (expired > homes->expired_left)
-        expired = homes->expired_left;
-    homes->expired_left -= expired;
-    homes->expired[hq] -= expired;
-    homes->expired[feed] += expired;
-    for (int kind = 0; kind < KINDS; kind++) {
-        const uint32_t count = home[kind] < homes->left[kind] ? home[kind] : homes->left[kind];
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+        if (feed == hq)
+            continue;
+        homes->expired[hq] -= take((uint32_t)homes->expired[feed], &all.expired);
+        for (int kind = 0; kind < KINDS; kind++)
+            homes->moved[hq][kind] -=
+                take((uint32_t)homes->moved[feed][kind], &all.active[kind]);
+    }
+}
 
-        homes->left[kind] -= count;
-        homes->moved[hq][kind] -= count;
-        homes->moved[feed][kind] += count;
+static void claim_by_records(struct node *node, struct headcount all, struct homes *homes)
+{
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++)
+        if (feed != node->feeds->own && counted_as(node, feed) == COUNTED_IN_TOTAL)
+            claim(feed, node->surveys->by_home[feed], &all, homes);
+}
+
+static bool is_current(const struct node *node, uint32_t feed)
+{
+    return feed == node->feeds->own ||
+           freshness_state(&node->feeds->list[feed]->replica, &node->feeds->hq_beats, false,
+                           turn_now(node)) == STATE_CURRENT;
+}
+
+/* The labels of a chapter that is offline can claim members who have lapsed since.  Such a
+ * chapter gets at most what the current ones leave, and takes nothing from any other. */
+static void claim_by_labels(struct node *node, struct headcount all, struct homes *homes)
+{
+    const size_t count = node->feeds->replica.feed_count;
+    struct headcount unclaimed = all;
+
+    for (uint32_t feed = 0; feed < count; feed++) {
+        struct headcount limit = all;
+
+        if (counted_as(node, feed) != COUNTED_IN_TOTAL || !is_current(node, feed))
+            continue;
+        claim(feed, homes_survey(node, feed)->labeled, &limit, homes);
+        for (int kind = 0; kind < KINDS; kind++)
+            (void)take((uint32_t)homes->moved[feed][kind], &unclaimed.active[kind]);
+    }
+    for (uint32_t feed = 0; feed < count; feed++) {
+        struct headcount limit = unclaimed;
+
+        if (counted_as(node, feed) == COUNTED_IN_TOTAL && !is_current(node, feed))
+            claim(feed, homes_survey(node, feed)->labeled, &limit, homes);
     }
 }
 
 void homes_today(struct node *node, struct homes *out)
 {
-    uint32_t order[ORIGINS_MAX];
-    const size_t count = feeds_order(node, order);
-    const struct feed_survey *survey = homes_survey(node, feeds_find(node, "hq"));
+    const struct headcount all = homes_survey(node, feeds_find(node, "hq"))->unlinked;
 
-    *out = (struct homes){ .expired_left = survey->unlinked_expired };
-    memcpy(out->left, survey->unlinked, sizeof out->left);
-    for (size_t i = 0; i < count; i++)
-        if (counted_as(node, order[i]) == COUNTED_IN_TOTAL) {
-            survey = homes_survey(node, order[i]);
-            claim(node, order[i], survey->home, survey->home_expired, out);
-        }
+    memset(out, 0, sizeof *out);
+    if (node->self->is_hq)
+        claim_by_records(node, all, out);
+    else
+        claim_by_labels(node, all, out);
+    leave_hq(node, all, out);
 }
 
 void homes_on_date(struct node *node, const struct day *day, struct homes *out)
@@ -82,17 +166,22 @@ void homes_on_date(struct node *node, const struct day *day, struct homes *out)
     if (hq == day->result.count || shares_get(node, &day->result.shares, &shares) != OK ||
         ledger_get_counting(node, day, hq, &entry, &slot) != OK)
         return;
-    memcpy(out->left, entry.record.tally.active, sizeof out->left);
-    out->expired_left = (uint32_t)breakdown_expired(&entry.record.claimed);
+    struct headcount all = { .expired = (uint32_t)breakdown_expired(&entry.record.claimed) };
+
+    memcpy(all.active, entry.record.tally.active, sizeof all.active);
+    struct headcount left = all;
+
     for (size_t i = 0; i < day->result.count; i++) {
         const uint32_t feed = feeds_find(node, day->tallies[i].code);
-        uint32_t home[KINDS];
+        struct headcount share;
 
         if (feed == NO_PEER || ledger_get_counting(node, day, i, &entry, &slot) != OK ||
             !share_apply(shares, day->tallies[i].code, day->result.terms.paid_up,
                          &entry.record.claimed))
             continue;
-        claim(node, feed, home,
-              breakdown_sum(&entry.record.claimed, HQ_LINK_HOME, home).expired, out);
+        share.expired =
+            breakdown_sum(&entry.record.claimed, HQ_LINK_HOME, share.active).expired;
+        claim(feed, share, &left, out);
     }
+    leave_hq(node, all, out);
 }

@@ -159,6 +159,47 @@ static enum exit_code print_groups(const struct options *options, const char *ti
     return table_print_objects(options, columns, COUNT_OF(columns), sorted);
 }
 
+/* Get a chapter's row of `counts --by chapter`.  Return NULL unless people who joined through HQ
+ * make its members differ from these memberships. */
+static json_t *row_by_home(struct session *session, const char *chapter, json_int_t memberships)
+{
+    json_auto_t *counts = session_look_up(session, "counts", "by", "chapter");
+    const json_t *row = json_find(json_object_get(counts, "rows"), "key", chapter);
+
+    if (json_object_get(row, "members") == NULL ||
+        json_count(row, "members") == json_count(row, "memberships"))
+        return NULL;
+    return json_pack("{s:s,s:I,s:I}", "key", chapter, "members", json_count(row, "members"),
+                     "memberships", memberships);
+}
+
+/* Print one chapter's figures, led by its members as in `counts --by chapter`. */
+static enum exit_code print_chapter(struct session *session, const char *chapter,
+                                    const char *by, json_t *groups)
+{
+    const struct options *options = session_options(session);
+    const struct table_column members = { "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 };
+    const struct table_column memberships = { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT,
+                                              0 };
+    /* Scripts rely on the order of the CSV form. */
+    const bool is_text = options->form == OUTPUT_TEXT;
+    const struct table_column columns[] = { { "CHAPTER", "key", NULL, 0, 0 },
+                                            is_text ? members : memberships,
+                                            is_text ? memberships : members };
+    json_auto_t *row = row_by_home(session, chapter, json_count(groups, chapter));
+    json_auto_t *rows = json_pack("[O?]", row);
+
+    if (row != NULL && strcmp(by, "chapter") == 0)
+        return table_print_objects(options, columns, COUNT_OF(columns), rows);
+    if (row != NULL && is_text)
+        print_line(
+            "%lld %s counted in %s. The table has its memberships, wherever those people "
+            "are counted.",
+            json_count(row, "members"), json_plural(row, "members", "member is", "members are"),
+            chapter);
+    return print_groups(options, table_title_by(by), false, groups);
+}
+
 enum exit_code withheld_print_counts(struct session *session, const json_t *counts)
 {
     const json_t *codes = json_object_get(counts, "withholding");
@@ -238,7 +279,8 @@ static enum exit_code run_members_count(struct session *session, struct argument
     json_set_text(arguments.args, "status", "active");
     code = by_class ? count_classes(session, arguments.args, groups)
                     : count_pages(session, arguments.args, by, groups);
-    return code == EXIT_OK
-               ? print_groups(options, table_title_by(by), chapter == NULL && is_hq, groups)
-               : code;
+    if (code != EXIT_OK)
+        return code;
+    return chapter != NULL ? print_chapter(session, chapter, by, groups)
+                           : print_groups(options, table_title_by(by), is_hq, groups);
 }

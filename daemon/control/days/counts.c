@@ -428,6 +428,15 @@ static void move_home(const struct homes *homes, struct counts *counts)
     }
 }
 
+/* An offline chapter's member can still be lapsed after HQ has renewed the person. */
+static bool has_linked(const struct dimension *dimension)
+{
+    for (int status = 0; status < MEMBER_STATUS_COUNT; status++)
+        if (sum_of(dimension->by_status[status].linked) != 0)
+            return true;
+    return false;
+}
+
 /* Scan the totals, and the counters of each feed that needs a figure of its own. */
 static enum status gather(struct request *request, struct counts *counts)
 {
@@ -451,9 +460,9 @@ static enum status gather(struct request *request, struct counts *counts)
             feed.by_status[MEMBER_ACTIVE].kind[kind] -= moved.active_by_kind[kind];
         counts->by_feed[i] = (struct feed_count){ as, feed.by_status[MEMBER_ACTIVE] };
         if (as == COUNTED_IN_TOTAL && counts->knows_expired)
-            counts->by_feed[i].kinds.expired = homes_survey(node, i)->unlinked_expired;
+            counts->by_feed[i].kinds.expired = homes_survey(node, i)->unlinked.expired;
     }
-    if (every_feed && sum_of(counts->whole.by_status[MEMBER_ACTIVE].linked) != 0) {
+    if (every_feed && has_linked(&counts->whole)) {
         struct homes homes;
 
         homes_today(node, &homes);
