@@ -66,6 +66,7 @@ enum argument_form {
     X(date, FORM_DATE)                                                                         \
     X(deep, FORM_BOOL)                                                                         \
     X(detailed, FORM_BOOL)                                                                     \
+    X(doubts, FORM_BOOL)                                                                       \
     X(download, FORM_BOOL)                                                                     \
     X(dry_run, FORM_BOOL)                                                                      \
     X(due, FORM_DATE)                                                                          \

@@ -2,6 +2,7 @@
 /* compare.c - Count a feed from its census, and check a tally against the unchanged rows. */
 #include "daemon/days/compare.h"
 #include "daemon/core/census.h"
+#include "daemon/days/counting.h"
 #include "daemon/io/store.h"
 #include "daemon/members/maps.h"
 #include "daemon/records/census.h"
@@ -66,6 +67,7 @@ enum status compare_count(struct node *node, uint32_t feed, int32_t date,
     memcpy(out->tally.head, mark->hash, HASH_SIZE);
     randombytes_buf(out->salt, SALT_SIZE);
     out->open_question = feed == node->feeds->own && maps_have_question(node);
+    out->private_dates = feed == node->feeds->own && counting_has_private_dates(node);
     out->stale_list = list_reports_stale_on(node, feed, date, &out->list_read_s);
     return read_census(node, stored->tier[TIER_FEDERATION].generation, out);
 }

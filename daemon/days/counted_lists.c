@@ -2,7 +2,8 @@
 /* counted_lists.c - Store the lists in the meta table:
  *
  *   "counted.2027-07-01.fr.a" -> the entries (50 each) for the chapter's tally
- *   "counted.2027-07-01.fr.d" -> those for HQ's own count of the chapter */
+ *   "counted.2027-07-01.fr.d" -> those for HQ's own count of the chapter
+ *   "counted.2027-07-01.hq.h" -> the homes (33 each) of HQ's own entries, if it has shares */
 #include "daemon/days/counted_lists.h"
 #include "daemon/days/counting.h"
 #include "daemon/days/rolls.h"
@@ -10,6 +11,7 @@
 #include "daemon/gate/trail.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/own/year.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/member_scan.h"
@@ -25,6 +27,7 @@
 #include <stdio.h>
 
 _Static_assert(sizeof(struct counted_entry) == 50, "an entry is stored as it is");
+_Static_assert(sizeof(struct counted_home) == 33, "a home is stored as it is");
 
 static const char *name_of(int32_t date, const char *code, bool by_hq, char out[META_NAME_SIZE])
 {
@@ -35,12 +38,19 @@ static const char *name_of(int32_t date, const char *code, bool by_hq, char out[
     return out;
 }
 
+static const char *name_of_homes(int32_t date, char out[META_NAME_SIZE])
+{
+    out[strlen(name_of(date, "hq", false, out)) - 1] = 'h';
+    return out;
+}
+
 static bool read_list(struct node *node, const char *name, struct counted_list *out)
 {
     struct slice value = SLICE_NONE;
     const bool found = store_get_meta(&node->turn->txn, name, &value) == OK;
 
-    *out = (struct counted_list){ (const void *)value.data, value.size / sizeof *out->entries };
+    *out = (struct counted_list){ .entries = (const void *)value.data,
+                                  .count = value.size / sizeof *out->entries };
     return found;
 }
 
@@ -49,9 +59,14 @@ struct counted_list counted_lists_get(struct node *node, const struct tally *tal
 {
     char name[META_NAME_SIZE];
     struct counted_list list;
+    struct slice homes;
 
     if (!read_list(node, name_of(tally->date, tally->code, ledger_is_hqs(slot), name), &list))
         (void)read_list(node, name_of(tally->date, tally->code, true, name), &list);
+    if (strcmp(tally->code, "hq") == 0 &&
+        store_get_meta(&node->turn->txn, name_of_homes(tally->date, name), &homes) == OK &&
+        homes.size == list.count * sizeof *list.homes)
+        list.homes = (const void *)homes.data;
     return list;
 }
 
@@ -77,14 +92,18 @@ bool counted_lists_lacks_dates(struct counted_list list, const struct tally_reco
 /* --- making ------------------------------------------------------------------------------- */
 
 struct making {
+    const struct node *node;
     const struct day_terms *terms;
     const struct tally_record *record;
+    int32_t grace_days;
     bool has_opening;        /* HQ has a list of this chapter from the opening of the date */
     bool opening_is_exact;   /* that list is of the state that the chapter counted */
     uint64_t until;          /* the marks cover the changes up to this one; 0: there are none */
     struct id_table marks;   /* roll_mark() -> the kind, in the first byte */
     struct id_table changed; /* the ids that add_changed() has listed */
     struct mp_writer entries;
+    bool has_homes;
+    struct mp_writer homes;
 };
 
 static void making_done(struct making *making)
@@ -92,6 +111,7 @@ static void making_done(struct making *making)
     id_table_done(&making->marks);
     id_table_done(&making->changed);
     mp_writer_done(&making->entries);
+    mp_writer_done(&making->homes);
 }
 
 static enum status read_marks(struct slice value, struct making *making)
@@ -124,15 +144,37 @@ static struct counted_entry entry_of(const uint8_t id[ID_SIZE],
     (void)member_index_key(BY_HASH, values, entry.person);
     (void)slice_copy_text(history_text(values, "member_class"), entry.member_class,
                           CLASS_NAME_SIZE);
-    entry.flags = (history_text(values, "expires").size == 0 ? ENTRY_UNDATED : 0) |
+    entry.flags = (counting_has_end(values) ? 0 : ENTRY_UNDATED) |
                   (history_text(values, "name").size == 0 ? ENTRY_NAMELESS : 0);
     return entry;
+}
+
+/* `member` is NULL unless the entry's row is active now. */
+static void add_entry(struct making *making, struct counted_entry entry,
+                      const struct counted_member *member)
+{
+    struct counted_home home = { .doubt = DOUBT_NONE };
+
+    mp_write_raw(&making->entries, slice_of(&entry, sizeof entry));
+    if (!making->has_homes)
+        return;
+    const uint32_t feed =
+        member != NULL ? counting_home(member, making->terms->paid_up) : NO_PEER;
+
+    if (feed != NO_PEER)
+        memcpy(home.home, making->node->feeds->list[feed]->stored.origin, CODE_SIZE);
+    if (member != NULL && member->doubt != DOUBT_NONE) {
+        home.doubt = (uint8_t)member->doubt;
+        memcpy(home.doubted_in, member->doubted_in, CODE_SIZE);
+    }
+    mp_write_raw(&making->homes, slice_of(&home, sizeof home));
 }
 
 /* Add a member who has changed since the count.  The chapter's marks overrule what HQ saw.  An
  * entry without a kind is added only if it is marked.  `seq` is UINT64_MAX for an erased
  * member. */
-static enum status add_changed(struct making *making, struct counted_entry entry, uint64_t seq)
+static enum status add_changed(struct making *making, struct counted_entry entry,
+                               const struct counted_member *member, uint64_t seq)
 {
     uint8_t key[ID_SIZE];
 
@@ -149,7 +191,10 @@ static enum status add_changed(struct making *making, struct counted_entry entry
     }
     if (entry.kind == KIND_NONE)
         return OK;
-    mp_write_raw(&making->entries, slice_of(&entry, sizeof entry));
+    /* The chapter may have lapsed or renewed the member before it counted. */
+    if (!making->opening_is_exact)
+        entry.flags &= (uint8_t)~ENTRY_PAST_GRACE;
+    add_entry(making, entry, member);
     return id_table_add(&making->changed, entry.id, entry.id);
 }
 
@@ -157,6 +202,7 @@ static enum status add_present(void *context, const struct counted_member *membe
 {
     struct making *making = context;
     int32_t joined = 0;
+    int32_t expires;
 
     if (!member->counts)
         return OK;
@@ -168,16 +214,21 @@ static enum status add_present(void *context, const struct counted_member *membe
         entry.flags |= ENTRY_VOTES;
     if (member->expired)
         entry.flags |= ENTRY_EXPIRED;
+    if (date_parse(history_text(member->values, "expires"), &expires) &&
+        expires + making->grace_days < making->terms->date)
+        entry.flags |= ENTRY_PAST_GRACE;
+    if (member->home_has_end)
+        entry.flags &= (uint8_t)~ENTRY_UNDATED;
     if (strcmp(making->record->tally.code, "hq") == 0 && member->home == NO_PEER)
         entry.flags |= ENTRY_UNBILLED;
     if (member->seq <= making->record->tally.seq) {
-        mp_write_raw(&making->entries, slice_of(&entry, sizeof entry));
+        add_entry(making, entry, member);
         return OK;
     }
     (void)date_parse(history_text(member->values, "joined"), &joined);
     return making->has_opening || joined >= making->terms->date
                ? OK
-               : add_changed(making, entry, member->seq);
+               : add_changed(making, entry, member, member->seq);
 }
 
 /* Take the changed members as they were at the opening, and add the other marked ones. */
@@ -204,8 +255,8 @@ static enum status add_former(struct node *node, uint32_t feed, struct counted_l
         const bool is_erased =
             counted_lists_follow(node, entry, &later, &record) == ENTRY_IS_ERASED;
 
-        scan.status =
-            add_changed(making, *entry, is_erased ? UINT64_MAX : row.seq[TIER_FEDERATION]);
+        scan.status = add_changed(making, *entry, NULL,
+                                  is_erased ? UINT64_MAX : row.seq[TIER_FEDERATION]);
     }
     member_scan_limit(&scan, &seq, UINT64_MAX, SIZE_MAX);
     while (member_scan_next(&scan)) {
@@ -213,7 +264,8 @@ static enum status add_former(struct node *node, uint32_t feed, struct counted_l
                                                  scan.row.value[TIER_HQ] };
 
         if (id_table_next(&making->changed, scan.row.id, NULL) == NULL)
-            scan.status = add_changed(making, entry_of(scan.row.id, values), scan.row.seq);
+            scan.status =
+                add_changed(making, entry_of(scan.row.id, values), NULL, scan.row.seq);
     }
     return member_scan_result(&scan);
 }
@@ -222,13 +274,16 @@ static enum status make(struct node *node, const struct day *day, uint32_t feed,
                         const struct tally_record *record, bool by_hq, uint64_t *work)
 {
     CLEANUP(making_done)
-    struct making making = { .terms = &day->result.terms, .record = record };
+    struct making making = { .node = node,
+                             .terms = &day->result.terms,
+                             .record = record,
+                             .grace_days = year_grace(year_of_feed(node, feed)),
+                             .has_homes = record->shares.exists && feed == node->feeds->own };
     const struct tally *tally = &record->tally;
-    const struct counting counting = {
-        .feed = feed,
-        .date = tally->date,
-        .homes_on = record->shares.exists && feed == node->feeds->own ? tally->date : 0
-    };
+    const struct counting counting = { .feed = feed,
+                                       .date = tally->date,
+                                       .homes_on = making.has_homes ? tally->date : 0,
+                                       .finds_doubts = making.has_homes };
     struct counted_list opening;
     struct ledger_entry hqs;
     char name[META_NAME_SIZE];
@@ -250,11 +305,15 @@ static enum status make(struct node *node, const struct day *day, uint32_t feed,
         ledger_get(node, tally->date, tally->code, LEDGER_HQ_DRAFT, &hqs) == OK &&
         hqs.record.tally.seq == tally->seq;
     mp_writer_init_heap(&making.entries, UINT32_MAX);
+    mp_writer_init_heap(&making.homes, UINT32_MAX);
     /* A damaged row must not fail the turn, because the event loop has to repair it. */
     if ((status = counting_walk(node, &counting, add_present, &making)) != OK ||
         (status = add_former(node, feed, opening, &making)) != OK)
         return status == STORE_DAMAGED ? OK : status;
     *work += making.entries.size / sizeof(struct counted_entry);
+    if (making.has_homes &&
+        (status = put_list(node, name_of_homes(tally->date, name), &making.homes)) != OK)
+        return status;
     return put_list(node, name_of(tally->date, tally->code, by_hq, name), &making.entries);
 }
 

@@ -12,11 +12,12 @@ struct change;
 
 #define ENTRY_VOTES 1u
 #define ENTRY_EXPIRED 2u
-#define ENTRY_UNDATED 4u    /* HQ saw no end date */
-#define ENTRY_NAMELESS 8u   /* HQ saw no name */
-#define ENTRY_UNBILLED 16u  /* HQ's member without a home */
-#define ENTRY_ERASED 32u    /* only the kind and ENTRY_VOTES remain */
-#define ENTRY_UNCERTAIN 64u /* HQ saw the member only before or after the count */
+#define ENTRY_UNDATED 4u      /* HQ saw neither an end date nor "for life" */
+#define ENTRY_NAMELESS 8u     /* HQ saw no name */
+#define ENTRY_UNBILLED 16u    /* HQ's member without a home */
+#define ENTRY_ERASED 32u      /* only the kind and ENTRY_VOTES remain */
+#define ENTRY_UNCERTAIN 64u   /* HQ saw the member only before or after the count */
+#define ENTRY_PAST_GRACE 128u /* expired, and the grace period was over */
 
 /* An active member who is not linked, in the stored layout. */
 struct counted_entry {
@@ -26,9 +27,17 @@ struct counted_entry {
     uint8_t kind, flags;
 };
 
+/* What HQ found at the chapters about one of its own members, in the stored layout. */
+struct counted_home {
+    char home[CODE_SIZE];       /* the chapter in whose share the member is, or "" */
+    char doubted_in[CODE_SIZE]; /* as in struct counted_member */
+    uint8_t doubt;              /* enum doubt */
+};
+
 /* Valid until the next write. */
 struct counted_list {
     const struct counted_entry *entries;
+    const struct counted_home *homes; /* one for each entry, or NULL */
     size_t count;
 };
 

@@ -5,6 +5,7 @@
 #include "daemon/gate/member_index.h"
 #include "daemon/own/history.h"
 #include "daemon/own/lapse_survey.h"
+#include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/classes.h"
 #include "daemon/records/member_scan.h"
@@ -16,8 +17,11 @@
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 #include "proto/bug.h"
+#include "proto/members/life.h"
 
 #include <stdlib.h>
+
+#define ANSWER_DAYS 30 /* how long a chapter may take to answer an application */
 
 _Static_assert(CODE_SIZE == ID_SIZE, "an id table can hold codes");
 
@@ -27,6 +31,7 @@ struct walk {
     struct id_table linked;   /* application_member_id() -> the person's rows in that chapter */
     struct id_table unlinked; /* hq_id, or name and address -> a chapter that counts them */
     struct id_table ahead;    /* hq_id -> a chapter whose row is newer than the record */
+    struct id_table alike; /* a name or an address -> a chapter that counts somebody with it */
     struct year years[ORIGINS_MAX];
 };
 
@@ -52,6 +57,17 @@ static bool ends_before(const struct slice values[TIERS_ALL], const char *field,
     int32_t expires;
 
     return date_parse(history_text(values, field), &expires) && expires < date;
+}
+
+bool counting_has_private_dates(const struct node *node)
+{
+    return tiers_of_field(node->tier_config, slice_of_text("expires"), false) == TIER_CHAPTER;
+}
+
+bool counting_has_end(const struct slice values[TIERS_ALL])
+{
+    return life_end(history_text(values, "expires"), history_text(values, LIFE_FIELD)).size !=
+           0;
 }
 
 bool counting_is_member(struct node *node, const struct change *row)
@@ -82,6 +98,21 @@ static enum status read_lapses(struct walk *walk, uint32_t feed, struct lapse_ru
     return member_scan_result(&scan) == OK ? lapse_rule_close(rule) : member_scan_result(&scan);
 }
 
+/* These are the likenesses about which a chapter asks its operator (matching.c). */
+static const enum member_key likenesses[] = { BY_ADDRESS, BY_NAME };
+
+static enum status index_likenesses(struct walk *walk, const struct slice values[TIERS_ALL],
+                                    const char *code)
+{
+    uint8_t key[ID_SIZE];
+    enum status status = OK;
+
+    for (size_t i = 0; i < COUNT_OF(likenesses) && status == OK; i++)
+        if (member_index_key(likenesses[i], values, key))
+            status = id_table_add(&walk->alike, key, (const uint8_t *)code);
+    return status;
+}
+
 static enum status index_row(struct walk *walk, uint32_t feed, const struct lapse_rule *lapses,
                              const struct change *row)
 {
@@ -100,6 +131,8 @@ static enum status index_row(struct walk *walk, uint32_t feed, const struct laps
 
     if (is_counted && member_index_key(BY_HASH, values, key))
         status = id_table_add(&walk->unlinked, key, (const uint8_t *)code);
+    if (status == OK && is_counted && walk->counting->finds_doubts)
+        status = index_likenesses(walk, values, code);
     if (status != OK || facts.hq_link == HQ_LINK_NONE)
         return status;
     /* A derived id names the person even if tier hq is missing. */
@@ -132,13 +165,21 @@ static enum status index_chapter(struct walk *walk, uint32_t feed)
     return member_scan_result(&scan);
 }
 
+/* What a person is at one chapter. */
+struct standing {
+    bool has_row;
+    bool is_pending, is_lapsed, is_active;
+    bool is_paid; /* active even without the chapter's grace period */
+    bool has_end;
+};
+
 /* After a merge at HQ, a chapter has two rows of the person until it has heard of that. */
-static void try_home(const struct walk *walk, const struct change *record, const char *code,
-                     struct counted_member *member)
+static struct standing standing_at(const struct walk *walk, const struct change *record,
+                                   const char *code)
 {
     const uint32_t feed = feeds_find(walk->node, code);
-    bool is_active = false;
-    bool is_paid = false;
+    struct standing standing = { .has_row = false };
+    struct slice values[TIERS_ALL];
     uint8_t key[ID_SIZE];
     struct change row;
 
@@ -151,15 +192,32 @@ static void try_home(const struct walk *walk, const struct change *record, const
             link_facts_status(record, &row, year, walk->counting->homes_on);
 
         if (status == MEMBER_SUSPENDED)
-            return;
+            return (struct standing){ .has_row = true };
         year.grace_days = 0;
-        is_active |= status == MEMBER_ACTIVE;
-        is_paid |= link_facts_status(record, &row, year, walk->counting->date) == MEMBER_ACTIVE;
+        standing.has_row = true;
+        standing.is_pending |= read_row(&row, values).status == MEMBER_PENDING;
+        standing.is_lapsed |= status == MEMBER_LAPSED;
+        standing.is_active |= status == MEMBER_ACTIVE;
+        standing.is_paid |=
+            link_facts_status(record, &row, year, walk->counting->date) == MEMBER_ACTIVE;
+        standing.has_end |= counting_has_end(values);
     }
-    if (is_active && member->home == NO_PEER)
-        member->home = feed;
-    if (is_active && is_paid)
-        member->paid_home = feed;
+    return standing;
+}
+
+static void try_home(const struct walk *walk, const struct change *record, const char *code,
+                     struct counted_member *member)
+{
+    const struct standing standing = standing_at(walk, record, code);
+
+    if (!standing.is_active)
+        return;
+    if (member->home == NO_PEER) {
+        member->home = feeds_find(walk->node, code);
+        member->home_has_end = standing.has_end;
+    }
+    if (standing.is_paid)
+        member->paid_home = feeds_find(walk->node, code);
 }
 
 static void find_home(const struct walk *walk, const struct change *record,
@@ -172,7 +230,8 @@ static void find_home(const struct walk *walk, const struct change *record,
     if (other == NULL && member_index_key(BY_HASH, values, key))
         other = id_table_next(&walk->unlinked, key, NULL);
     if (other != NULL) {
-        member->also_in = (const char *)other->id;
+        member->doubt = DOUBT_TWICE;
+        member->doubted_in = (const char *)other->id;
         return;
     }
     (void)link_facts_named(walk->node, values[TIER_HQ], &named);
@@ -181,6 +240,71 @@ static void find_home(const struct walk *walk, const struct change *record,
     while (member->paid_home == NO_PEER &&
            (other = id_table_next(&walk->ahead, record->id, other)) != NULL)
         try_home(walk, record, (const char *)other->id, member);
+}
+
+/* --- doubts ------------------------------------------------------------------------------- */
+
+static bool has_alike(const struct walk *walk, const struct slice values[TIERS_ALL],
+                      const char *code)
+{
+    uint8_t key[ID_SIZE];
+
+    for (size_t i = 0; i < COUNT_OF(likenesses); i++) {
+        if (!member_index_key(likenesses[i], values, key))
+            continue;
+        for (const struct id_entry *entry = NULL;
+             (entry = id_table_next(&walk->alike, key, entry)) != NULL;)
+            if (strcmp((const char *)entry->id, code) == 0)
+                return true;
+    }
+    return false;
+}
+
+static bool has_just_applied(const struct walk *walk, struct slice value, const char *code)
+{
+    uint64_t applied_s = 0;
+
+    return link_facts_applied(walk->node, value, code, &applied_s) &&
+           applied_s >= (uint64_t)date_midnight(walk->counting->date - ANSWER_DAYS);
+}
+
+/* It is normal to have no home while an application is new, or after not paying the chapter's
+ * own fee, which is the only way to be lapsed at a chapter while active at HQ. */
+static void find_doubt(const struct walk *walk, const struct change *record,
+                       const struct slice values[TIERS_ALL], struct counted_member *member)
+{
+    const struct slice answers = mp_map_text(values[TIER_HQ], ANSWERS_FIELD);
+    const char *first = NULL;
+    bool is_normal = member->home != NO_PEER;
+    struct applies_to named;
+
+    (void)link_facts_named(walk->node, values[TIER_HQ], &named);
+    for (size_t i = 0; i < named.count; i++) {
+        const uint32_t feed = feeds_find(walk->node, named.codes[i]);
+
+        if (feed == NO_PEER || feed == member->home || feed == walk->counting->feed ||
+            counted_as(walk->node, feed) != COUNTED_IN_TOTAL)
+            continue;
+        const char *code = walk->node->feeds->list[feed]->stored.origin;
+        const struct standing standing = standing_at(walk, record, code);
+        const bool is_unanswered =
+            standing.is_pending ||
+            (!standing.has_row && application_answer(answers, code).size == 0);
+
+        if (is_unanswered && has_alike(walk, values, code)) {
+            member->doubt = DOUBT_SIMILAR;
+            member->doubted_in = code;
+            return;
+        }
+        is_normal |= standing.is_lapsed;
+        is_normal |= is_unanswered && has_just_applied(walk, values[TIER_HQ], code);
+        if (first == NULL)
+            first = code;
+    }
+    if (first != NULL && !is_normal) {
+        member->doubt = DOUBT_HOMELESS;
+        member->doubted_in = first;
+    }
 }
 
 /* --- the count ---------------------------------------------------------------------------- */
@@ -220,10 +344,13 @@ enum status counting_walk(struct node *node, const struct counting *counting,
 
         if (counting->homes_on != 0)
             find_home(&walk, &scan.row, values, &member);
+        if (counting->finds_doubts && member.doubt == DOUBT_NONE)
+            find_doubt(&walk, &scan.row, values, &member);
         scan.status = visit(context, &member);
     }
     id_table_done(&walk.linked);
     id_table_done(&walk.ahead);
+    id_table_done(&walk.alike);
     id_table_done(&walk.unlinked);
     return member_scan_result(&scan);
 }
@@ -237,6 +364,16 @@ void counting_add(struct breakdown *breakdown, const struct counted_member *memb
                        (struct breakdown_part){ 1, member->expired });
 }
 
+static bool has_paid(const struct counted_member *member)
+{
+    return !member->expired && member->paid_home != NO_PEER;
+}
+
+uint32_t counting_home(const struct counted_member *member, bool paid_up)
+{
+    return paid_up && has_paid(member) ? member->paid_home : member->home;
+}
+
 struct sums {
     struct breakdown *all;
     struct home_share *shares; /* by feed */
@@ -246,7 +383,6 @@ struct sums {
 static enum status add_member(void *context, const struct counted_member *member)
 {
     const struct sums *sums = context;
-    const bool has_paid = !member->expired && member->paid_home != NO_PEER;
     struct counted_member billed = *member;
 
     if (sums->estimated_date != 0 && !member->counts)
@@ -257,8 +393,8 @@ static enum status add_member(void *context, const struct counted_member *member
     billed.link = HQ_LINK_HOME;
     billed.expired = member->expired || member->paid_home != member->home;
     counting_add(&sums->shares[BUG(IN_EVERY_SHARE) ? 0 : member->home].ordinary, &billed);
-    billed.expired = !has_paid;
-    counting_add(&sums->shares[has_paid ? member->paid_home : member->home].paid_up, &billed);
+    billed.expired = !has_paid(member);
+    counting_add(&sums->shares[counting_home(member, true)].paid_up, &billed);
     return OK;
 }
 
@@ -275,7 +411,9 @@ static enum status add_up(struct node *node, uint32_t feed, const struct day_ter
                           int32_t homes_on, struct sums sums)
 {
     /* An election keeps its classes without a vote, even those that HQ has dropped. */
-    struct counting counting = { feed, terms->date, terms->no_vote, homes_on };
+    struct counting counting = {
+        .feed = feed, .date = terms->date, .classes = terms->no_vote, .homes_on = homes_on
+    };
     struct classes declared = { .count = 0 };
     enum status status = classes_get(node, &declared);
 

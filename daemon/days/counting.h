@@ -17,6 +17,18 @@ struct counting {
     /* For HQ's own feed: find the homes among the chapters' members as they are on this day,
      * which is `date` except in an estimate.  0: find no homes. */
     int32_t homes_on;
+    bool finds_doubts; /* also look for DOUBT_SIMILAR and DOUBT_HOMELESS */
+};
+
+/* Why somebody should look at a counted member.  The values are stored. */
+enum doubt {
+    DOUBT_NONE,
+    DOUBT_TWICE,      /* another record of the person is counted too */
+    DOUBT_SIMILAR,    /* the person waits at a chapter that counts somebody much like them */
+    DOUBT_HOMELESS,   /* the person belongs to none of the chapters that HQ's record names */
+    DOUBT_PAST_GRACE, /* the lapse waits for confirmation */
+    DOUBT_UNDATED,    /* neither an end date nor "for life" says that the member is paid up */
+    DOUBT_COUNT
 };
 
 /* An active row. */
@@ -30,18 +42,26 @@ struct counted_member {
     const struct member_class *member_class; /* NULL if none, or if this node cannot see it */
     bool expired; /* this node holds an end date, and it is before the count date */
     /* The rest needs `homes_on`. */
-    uint32_t home;       /* the feed that is billed, or NO_PEER */
-    uint32_t paid_home;  /* the same among the chapters whose own fee is paid */
-    const char *also_in; /* a chapter that counts the person too, or NULL */
+    uint32_t home;      /* the feed that is billed, or NO_PEER */
+    uint32_t paid_home; /* the same among the chapters whose own fee is paid */
+    bool home_has_end;  /* the member at home has an end date, or is one for life */
+    enum doubt doubt;
+    const char *doubted_in; /* the code of the chapter that the doubt is about */
 };
 
 typedef enum status counting_visit(void *context, const struct counted_member *member);
 
 enum status counting_walk(struct node *node, const struct counting *counting,
                           counting_visit *visit, void *context) MUST_CHECK;
+/* Check whether this node keeps its members' end dates out of its feed. */
+bool counting_has_private_dates(const struct node *node);
+/* Check whether this node sees an end date, or that the membership is for life. */
+bool counting_has_end(const struct slice values[TIERS_ALL]);
 /* Check whether a row stands for an active member.  At HQ, its record decides for a linked
  * row. */
 bool counting_is_member(struct node *node, const struct change *row);
+/* Return the feed in whose share the member is, or NO_PEER. */
+uint32_t counting_home(const struct counted_member *member, bool paid_up);
 void counting_add(struct breakdown *breakdown, const struct counted_member *member);
 /* Add the declared classes to those that have no vote on a date.  Return false if they are more
  * than a breakdown can hold. */

@@ -5,7 +5,6 @@
 #include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/shares.h"
-#include "daemon/own/tiers.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
@@ -53,9 +52,7 @@ const struct feed_survey *homes_survey(struct node *node, uint32_t feed)
                                .date = today_stamp_date(node) };
     struct feed_survey *kept = &node->surveys->by_feed[feed];
     /* A change of a private field takes no sequence number. */
-    const bool is_private =
-        feed == node->feeds->own &&
-        tiers_of_field(node->tier_config, slice_of_text("expires"), false) == TIER_CHAPTER;
+    const bool is_private = feed == node->feeds->own && counting_has_private_dates(node);
     const struct counting counting = { .feed = feed, .date = now.date };
     struct surveying surveying = { .node = node, .survey = &now };
 

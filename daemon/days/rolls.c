@@ -6,7 +6,6 @@
 #include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
 #include "daemon/io/store.h"
-#include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
@@ -373,8 +372,7 @@ struct slice rolls_mark_voters(struct node *node, const struct tally_record *rec
 
     /* On a paid-up date, the marks would reveal end dates that the chapter keeps private. */
     if (!tally->has_roll || ledger_get_day(node, tally->date, &held) != OK ||
-        (held.day.result.terms.paid_up &&
-         tiers_of_field(node->tier_config, slice_of_text("expires"), false) == TIER_CHAPTER))
+        (held.day.result.terms.paid_up && counting_has_private_dates(node)))
         return SLICE_NONE;
     classes_in(record, &classes);
     for (size_t index = 0; rolls_get_block(node, tally->date, index, &block) == OK; index++)

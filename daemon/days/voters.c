@@ -61,8 +61,9 @@ static void follow_ended_link(struct node *node, const struct change *record,
 /* Entries are one person if they had the same name and address, or if their records have been
  * merged or linked since.  `seen` maps both kinds of key to an index. */
 static enum status add_voter(struct node *node, uint32_t feed,
-                             const struct counted_entry *entry, struct id_table *seen,
-                             struct voters_chapter *chapter, struct voters *out)
+                             const struct counted_entry *entry, size_t home,
+                             struct id_table *seen, struct voters_chapter *chapter,
+                             struct voters *out)
 {
     union {
         size_t index;
@@ -80,9 +81,11 @@ static enum status add_voter(struct node *node, uint32_t feed,
     first.index = out->count++;
     struct voter *voter = &out->list[first.index];
 
-    *voter = (struct voter){
-        .feed = feed, .counted_in = feed, .withheld = chapter->withholds, .kind = entry->kind
-    };
+    *voter = (struct voter){ .feed = feed,
+                             .counted_in = feed,
+                             .withheld = chapter->withholds,
+                             .kind = entry->kind,
+                             .home = home };
     memcpy(record.id, entry->id, ID_SIZE);
     const enum entry_fate fate = counted_lists_follow(node, entry, &voter->feed, &record);
     const struct slice values[TIERS_ALL] = { record.value[0], record.value[1] };
@@ -109,6 +112,8 @@ static enum status add_voter(struct node *node, uint32_t feed,
         chapter->repeated++;
         if (voter->kind < earlier->kind)
             earlier->kind = voter->kind;
+        if (earlier->home == out->hq)
+            earlier->home = home;
         if (earlier->feed == NO_PEER || (earlier->withheld && voter->feed != NO_PEER))
             memcpy(earlier, voter, offsetof(struct voter, is_first));
     } else {
@@ -146,6 +151,14 @@ static enum status find_removed(struct node *node, uint32_t feed, const struct i
     return member_scan_result(&scan);
 }
 
+static size_t home_of(const struct day *day, size_t index, struct counted_list list, size_t at)
+{
+    const size_t home =
+        list.homes != NULL ? ledger_index_of(day, list.homes[at].home) : day->result.count;
+
+    return home < day->result.count ? home : index;
+}
+
 enum status voters_list(struct node *node, const struct day *day, struct voters *out)
 {
     CLEANUP(id_table_done) struct id_table seen = { 0 };
@@ -153,6 +166,7 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
     bool has_removed = false;
     enum status status;
 
+    out->hq = ledger_index_of(day, "hq");
     for (size_t i = 0; i < day->result.count; i++) {
         const uint32_t feed = feeds_find(node, day->tallies[i].code);
         struct voters_chapter *chapter = &out->chapters[i];
@@ -171,12 +185,15 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
         chapter->signed_count = kinds_sum(signed_voters);
         chapter->withholds =
             chapter->signed_count != 0 && (lacks_dates || withholds_names(node, feed, list));
-        for (int kind = 0; kind < KINDS && lacks_dates; kind++)
+        for (int kind = 0; kind < KINDS && lacks_dates; kind++) {
             out->total[kind] += signed_voters[kind];
+            chapter->by_home[kind] += signed_voters[kind];
+        }
         for (size_t at = 0; at < list.count && !lacks_dates; at++) {
             chapter->uncertain += (list.entries[at].flags & ENTRY_UNCERTAIN) != 0;
             if ((list.entries[at].flags & ENTRY_VOTES) &&
-                (status = add_voter(node, feed, &list.entries[at], &seen, chapter, out)) != OK)
+                (status = add_voter(node, feed, &list.entries[at], home_of(day, i, list, at),
+                                    &seen, chapter, out)) != OK)
                 return status;
         }
     }
@@ -186,6 +203,7 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
         if (voter->kind == KIND_NONE || voter->kind >= KIND_COUNT)
             return STORE_DAMAGED;
         out->total[voter->kind - 1] += voter->is_first;
+        out->chapters[voter->home].by_home[voter->kind - 1] += voter->is_first;
         if (voter->is_first && !voter->withheld)
             voter->number = ++out->listed;
         has_removed |= voter->number != 0 && voter->feed == NO_PEER;

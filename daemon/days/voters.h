@@ -21,17 +21,20 @@ struct voters {
         bool is_first;   /* the other entries of the person are left out */
         uint32_t number; /* from 1; 0: not listed */
         enum member_kind kind;
+        size_t home; /* the participant in whose row the person is counted and billed */
     } * list;
     size_t count, capacity;
+    size_t hq; /* its index among the participants */
     uint32_t listed;
     uint32_t total[KINDS]; /* those listed, and those of the chapters that withhold */
     struct voters_chapter {
         uint64_t signed_count;
         uint64_t found; /* including the next two */
         uint64_t repeated, erased;
-        uint64_t uncertain;  /* members who may be listed or left out wrongly */
-        bool withholds;      /* the names, or end dates on which the vote depends */
-    } chapters[ORIGINS_MAX]; /* in the order of the date's participants */
+        uint64_t uncertain;      /* members who may be listed or left out wrongly */
+        uint32_t by_home[KINDS]; /* this chapter's part of `total` */
+        bool withholds;          /* the names, or end dates on which the vote depends */
+    } chapters[ORIGINS_MAX];     /* in the order of the date's participants */
 };
 
 /* `out` starts as zeros.  Call voters_done() even after a failure. */

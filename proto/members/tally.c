@@ -245,6 +245,8 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
     }
     if (record->stale_list)
         mp_write_key_uint(writer, "list_read", record->list_read_s);
+    if (record->private_dates)
+        mp_write_key_bool(writer, "private_dates", true);
     if (record->open_question)
         mp_write_key_bool(writer, "question", true);
     if (record->shares.exists) {
@@ -281,6 +283,7 @@ enum status tally_record_read(struct slice value, struct tally_record *out)
         return INVALID;
     out->breakdown = binary_of(value, "breakdown");
     (void)breakdown_read(out->breakdown, out->envelope, out->tally.active, &out->claimed);
+    out->private_dates = mp_map_get(value, "private_dates").size != 0;
     out->open_question = mp_map_get(value, "question").size != 0;
     out->stale_list = mp_map_get_uint(value, "list_read", &out->list_read_s);
     if (read_detail(binary_of(value, "detail"), out) != OK)

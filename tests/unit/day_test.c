@@ -122,6 +122,7 @@ static void a_tally_of_all_countries_is_one_record(void **state)
     }
     record->waiting = 7;
     record->open_question = true;
+    record->private_dates = true;
     record->chapters = slice_of_text("\x91\xa2hq");
     mp_writer_init(&writer, value, sizeof value);
     tally_record_write(&writer, record, made.keys[0]);
@@ -130,6 +131,7 @@ static void a_tally_of_all_countries_is_one_record(void **state)
     assert_memory_equal(&read.figures, &record->figures, sizeof read.figures);
     assert_int_equal(read.waiting, 7);
     assert_true(read.open_question);
+    assert_true(read.private_dates);
 }
 
 static enum status write_and_read(struct day *out)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day.c - Load the count date of a request, and write the keys that several replies share. */
 #include "daemon/control/days/day.h"
+#include "daemon/days/counted_lists.h"
+#include "daemon/days/shares.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
@@ -11,6 +13,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/members/bill.h"
 
 #include <stdio.h>
 
@@ -25,6 +28,36 @@ uint64_t day_expired_members(const struct tally_record *record)
 {
     return record->claimed.known ? breakdown_sum(&record->claimed, HQ_LINK_NONE, NULL).expired
                                  : day_expired(record);
+}
+
+/* A share's expired members may owe only the chapter's own fee, so HQ prefers its list. */
+static uint64_t expired_without_home(struct node *node, const struct tally_record *record,
+                                     enum ledger_slot slot, const struct homes *homes)
+{
+    const struct counted_list list = counted_lists_get(node, &record->tally, slot);
+    const int64_t moved = homes->expired[feeds_find(node, "hq")];
+    uint64_t count = 0;
+
+    for (size_t i = 0; i < list.count; i++)
+        count +=
+            (list.entries[i].flags & ENTRY_EXPIRED) && (list.entries[i].flags & ENTRY_UNBILLED);
+    return list.count != 0 ? count : day_expired_members(record) + (uint64_t)moved;
+}
+
+uint64_t day_expired_at_home(struct node *node, const struct day *day,
+                             const struct ledger_entry *entry, enum ledger_slot slot,
+                             const struct homes *homes)
+{
+    const struct tally_record *record = &entry->record;
+    struct breakdown billed = record->claimed;
+    struct slice shares;
+
+    if (!bill_applies_to(record->tally.code))
+        return expired_without_home(node, record, slot, homes);
+    if (shares_get(node, &day->result.shares, &shares) != OK ||
+        !share_apply(shares, record->tally.code, day->result.terms.paid_up, &billed))
+        return day_expired_members(record);
+    return day_expired_members(record) + breakdown_sum(&billed, HQ_LINK_HOME, NULL).expired;
 }
 
 void day_write_members(struct mp_writer *writer, const uint64_t members[KINDS])

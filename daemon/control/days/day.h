@@ -39,6 +39,10 @@ enum status day_answer(struct request *request, enum status status,
 uint64_t day_expired(const struct tally_record *record);
 /* Do the same without the linked members. */
 uint64_t day_expired_members(const struct tally_record *record);
+/* Count the expired members whose home is a participant, from the tally that applies to it. */
+uint64_t day_expired_at_home(struct node *node, const struct day *day,
+                             const struct ledger_entry *entry, enum ledger_slot slot,
+                             const struct homes *homes);
 /* Write the keys "members" and "members_by_kind". */
 void day_write_members(struct mp_writer *writer, const uint64_t members[KINDS]);
 /* Check whether a result of 0 from day_expired() proves nothing.  HQ's own count has no number

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* review.c - List the chapters whose figures for a count date need a look.
  *
- * Each row says why, and how many members and how much money are in doubt.  Every node reports
- * what the tallies show.  HQ adds what it knows about single members. */
+ * A chapter has a row only for something that somebody can act on.  The row says why, and how
+ * many members and how much money are in doubt.  Every node reports what the tallies show.  HQ
+ * adds the single people that doubts.c finds. */
 #include "daemon/control/days/day.h"
 #include "daemon/control/days/day_classes.h"
+#include "daemon/control/days/doubts.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
-#include "daemon/days/counted_lists.h"
-#include "daemon/days/counting.h"
 #include "daemon/days/homes.h"
 #include "daemon/days/shares.h"
 #include "daemon/governance/offices.h"
-#include "daemon/own/id_table.h"
+#include "daemon/own/year.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/restored.h"
 #include "daemon/sync/list_reports.h"
@@ -23,7 +23,6 @@
 #include "proto/base/date.h"
 #include "proto/members/bill.h"
 
-#include <sodium.h>
 #include <stdlib.h>
 
 #define TWICE_MAX 1000 /* people who are named as counted twice */
@@ -33,67 +32,28 @@ struct row {
     const char *code;
     const char *reasons[9];
     size_t reason_count;
-    bool doubts_all; /* a reason puts all the chapter's members in doubt */
+    bool doubts_all;     /* a reason puts all the chapter's members in doubt */
+    bool doubts_expired; /* the tally has put all its expired members in doubt */
     uint64_t list_read_s;
-    uint64_t expired, undated, twice;
-    bool has_figures, has_amount;
-    uint64_t members;
-    int64_t amount;
+    uint64_t expired;
+    uint64_t doubts[DOUBT_COUNT];
+    uint64_t named; /* the people among those whom HQ can list */
+    bool has_figures;
+    uint64_t unbilled;     /* the members in doubt who have no dues */
+    struct breakdown dues; /* the others */
 };
 
 struct review {
     struct node *node;
     const struct day *day;
-    struct id_table people;   /* the hash of each counted person's name and address */
-    struct id_table unlinked; /* the ids in `twice` */
-    struct listing twice;     /* HQ's members whom a chapter counts too */
     bool is_current; /* the date is open or being closed, so today's facts bear on it */
     const struct homes *homes;
-    struct breakdown with_home; /* HQ's members for whom a chapter is billed */
-    struct row rows[ORIGINS_MAX];
+    struct row *rows; /* one for each participant */
 };
 
 static void review_done(struct review *review)
 {
-    id_table_done(&review->people);
-    id_table_done(&review->unlinked);
-    listing_done(&review->twice);
-}
-
-static enum status list_twice(void *context, const struct counted_member *member)
-{
-    struct review *review = context;
-
-    if (member->also_in == NULL)
-        return OK;
-    if (review->twice.count < TWICE_MAX) {
-        struct mp_writer *writer = listing_add(&review->twice);
-
-        mp_write_map(writer, 2);
-        mp_write_key_text(writer, "chapter", member->also_in);
-        value_write_key_uuid(writer, "id", member->id);
-    }
-    return id_table_add(&review->unlinked, member->id, member->id);
-}
-
-static enum status index_people(struct review *review)
-{
-    struct ledger_entry entry;
-    enum ledger_slot slot;
-    enum status status = OK;
-
-    for (size_t i = 0; i < review->day->result.count && review->node->self->is_hq; i++) {
-        if (ledger_get_counting(review->node, review->day, i, &entry, &slot) != OK)
-            continue;
-        const struct counted_list list =
-            counted_lists_get(review->node, &entry.record.tally, slot);
-
-        for (size_t at = 0; at < list.count && status == OK; at++)
-            if (!sodium_is_zero(list.entries[at].person, ID_SIZE))
-                status =
-                    id_table_add(&review->people, list.entries[at].person, list.entries[at].id);
-    }
-    return status;
+    free(review->rows);
 }
 
 static void add_reason(struct row *row, bool applies, const char *reason)
@@ -102,19 +62,11 @@ static void add_reason(struct row *row, bool applies, const char *reason)
         row->reasons[row->reason_count++] = reason;
 }
 
+/* An older chapter signs no figures by class. */
 static bool lacks_classes(const struct day_terms *terms, const struct breakdown *own)
 {
-    bool rates_differ = false;
-
-    if (!own->known)
-        return own->count != 0 &&
-               (terms_bill_by_breakdown(terms) || terms_vote_by_breakdown(terms));
-    for (size_t i = 0; i < terms->class_rate_count; i++)
-        rates_differ |= terms->class_rates[i].rate != terms->rates[KIND_INDIVIDUAL - 1];
-    const uint64_t unlinked = breakdown_sum(own, HQ_LINK_NONE, NULL).active;
-
-    return rates_differ && unlinked != 0 && own->lines[0].name[0] == '\0' &&
-           breakdown_line_count(&own->lines[0], HQ_LINK_NONE) == unlinked;
+    return !own->known && own->count != 0 &&
+           (terms_bill_by_breakdown(terms) || terms_vote_by_breakdown(terms));
 }
 
 /* The members who have lapsed since the list was read may have renewed in it. */
@@ -136,38 +88,6 @@ static void add_lapsed(struct node *node, const struct tally_record *record, uin
     }
 }
 
-/* Count the members who lack an end date or may count twice, and add those who are not in doubt
- * yet. */
-static void add_people(const struct review *review, const struct tally_record *record,
-                       enum ledger_slot slot, struct row *row, struct breakdown *doubted)
-{
-    const struct day_terms *terms = &review->day->result.terms;
-    const struct counted_list list = counted_lists_get(review->node, &record->tally, slot);
-    const bool needs_dates = terms->paid_up && !counted_lists_lacks_dates(list, record);
-
-    for (const struct counted_entry *entry = list.entries;
-         list.count != 0 && entry < list.entries + list.count; entry++) {
-        const struct id_entry *first = id_table_next(&review->people, entry->person, NULL);
-        const bool twice =
-            (first != NULL && id_table_next(&review->people, entry->person, first) != NULL) ||
-            id_table_next(&review->unlinked, entry->id, NULL) != NULL;
-        const bool undated = needs_dates && (entry->flags & ENTRY_UNDATED);
-        const struct named_rate *rate = terms_class_rate(terms, entry->member_class);
-
-        row->twice += twice;
-        row->undated += undated;
-        if ((!twice && !undated) || (entry->flags & ENTRY_EXPIRED) || row->doubts_all)
-            continue;
-        struct breakdown_line *line =
-            breakdown_line_of(doubted, rate != NULL ? rate->name : "");
-
-        if (line == NULL || (entry->flags & ENTRY_UNBILLED) || entry->kind - 1u >= KINDS)
-            row->members++;
-        else
-            line->active[entry->kind - 1]++;
-    }
-}
-
 /* The tally of an older chapter does not say when its list was read.  HQ then goes by what it
  * knew at the opening, unless it has since heard of a later read. */
 static bool has_stale_list(const struct review *review, const struct tally_record *record,
@@ -186,9 +106,8 @@ static bool has_stale_list(const struct review *review, const struct tally_recor
             list_reports_stale_on(node, feed, tally->date, out_read_s));
 }
 
-/* `doubted` starts empty, and gets the members in doubt whom the tally does not show. */
 static void add_reasons(const struct review *review, const struct tally_record *record,
-                        enum ledger_slot slot, struct row *row, struct breakdown *doubted)
+                        enum ledger_slot slot, struct row *row)
 {
     const struct day_terms *terms = &review->day->result.terms;
     struct node *node = review->node;
@@ -199,15 +118,12 @@ static void add_reasons(const struct review *review, const struct tally_record *
     const bool is_stale = has_stale_list(review, record, &row->list_read_s);
 
     if (is_stale)
-        add_lapsed(node, record, row->list_read_s, breakdown_line_of(doubted, ""));
+        add_lapsed(node, record, row->list_read_s, breakdown_line_of(&row->dues, ""));
     else
         row->list_read_s = 0;
     add_reason(row, is_stale, "stale-list");
     add_reason(row, record->open_question, "open-question");
-    add_reason(row,
-               (bill_applies_to(row->code) || review->with_home.count != 0) &&
-                   lacks_classes(terms, &record->claimed),
-               "no-classes");
+    add_reason(row, lacks_classes(terms, &record->claimed), "no-classes");
     add_reason(row, ledger_get(node, terms->date, row->code, LEDGER_SECOND, &second) == OK,
                "signed-two");
     add_reason(row, is_chapters && record->tally.at == 0, "counted-early");
@@ -223,88 +139,146 @@ static void add_reasons(const struct review *review, const struct tally_record *
     row->doubts_all = row->reason_count != 0;
     add_reason(row, differs, "classes-differ");
     if (differs && !row->doubts_all)
-        (void)day_classes_difference(record->claimed, hqs, terms->paid_up, doubted);
+        (void)day_classes_difference(record->claimed, hqs, terms->paid_up, &row->dues);
 }
 
-/* A share's expired members may owe only the chapter's own fee, so HQ prefers its list. */
-static uint64_t expired_without_home(const struct review *review,
-                                     const struct tally_record *record, enum ledger_slot slot)
+/* Without a grace period, the tally alone shows whose lapse waits for confirmation.  HQ's
+ * members have their dues in the shares, so its list is better. */
+static void add_expired(const struct review *review, const struct tally_record *record,
+                        enum ledger_slot slot, struct row *row)
 {
-    const struct counted_list list = counted_lists_get(review->node, &record->tally, slot);
-    const int64_t moved = review->homes->expired[feeds_find(review->node, "hq")];
-    uint64_t count = 0;
+    struct node *node = review->node;
+    const uint32_t feed = feeds_find(node, row->code);
+    const bool is_billed = bill_applies_to(row->code);
+    struct breakdown expired = { .count = 0 };
 
-    for (size_t i = 0; i < list.count; i++)
-        count +=
-            (list.entries[i].flags & ENTRY_EXPIRED) && (list.entries[i].flags & ENTRY_UNBILLED);
-    return list.count != 0 ? count : day_expired_members(record) + (uint64_t)moved;
+    if (feed == NO_PEER || year_grace(year_of_feed(node, feed)) != 0)
+        return;
+    if (!is_billed && counted_lists_get(node, &record->tally, slot).count != 0)
+        return;
+    row->doubts_expired = true;
+    row->doubts[DOUBT_PAST_GRACE] = day_expired_members(record);
+    if (row->doubts_all)
+        return;
+    if (!is_billed || !record->claimed.known) {
+        row->unbilled += day_expired_members(record);
+        return;
+    }
+    for (size_t i = 0; i < record->claimed.count; i++) {
+        const struct breakdown_line *line = &record->claimed.lines[i];
+
+        for (int kind = 0; kind < KINDS; kind++)
+            breakdown_line_of(&expired, line->name)->active[kind] =
+                breakdown_line_part(line, kind, HQ_LINK_NONE).expired;
+    }
+    row->has_figures &= breakdown_add(&row->dues, &expired);
 }
 
-static void review_chapter(struct review *review, size_t index, const char *problem)
+static void review_tally(const struct review *review, size_t index, const char *problem)
 {
-    struct day_terms terms = review->day->result.terms;
+    const struct day *day = review->day;
+    const bool paid_up = day->result.terms.paid_up;
     struct row *row = &review->rows[index];
-    struct breakdown doubted = { .count = 0 };
     struct ledger_entry entry;
     enum ledger_slot slot;
     struct slice shares;
-    struct bill bill;
 
-    row->code = review->day->tallies[index].code;
+    row->code = day->tallies[index].code;
     add_reason(row, problem != NULL, problem);
-    if (ledger_get_counting(review->node, review->day, index, &entry, &slot) != OK ||
-        shares_get(review->node, &review->day->result.shares, &shares) != OK)
+    if (ledger_get_counting(review->node, day, index, &entry, &slot) != OK ||
+        shares_get(review->node, &day->result.shares, &shares) != OK)
         return;
     struct breakdown billed = entry.record.claimed;
-    const bool is_billed = bill_applies_to(row->code);
 
-    row->has_figures = share_apply(shares, row->code, terms.paid_up, &billed);
-    for (size_t i = 0; !is_billed && i < review->day->result.count; i++) {
-        struct breakdown share = { .known = true };
+    row->has_figures = share_apply(shares, row->code, paid_up, &billed);
+    row->expired = day_expired_at_home(review->node, day, &entry, slot, review->homes);
+    add_reasons(review, &entry.record, slot, row);
+    add_expired(review, &entry.record, slot, row);
+    if (!row->doubts_all)
+        return;
+    if (!bill_applies_to(row->code)) { /* HQ's members have dues only if they have a home */
+        billed = (struct breakdown){ .count = 0 };
+        for (size_t i = 0; i < day->result.count; i++) {
+            struct breakdown share = { .known = true };
 
-        row->has_figures &=
-            share_apply(shares, review->day->tallies[i].code, terms.paid_up, &share) &&
-            breakdown_add(&review->with_home, &share);
+            row->has_figures &= share_apply(shares, day->tallies[i].code, paid_up, &share) &&
+                                breakdown_add(&billed, &share);
+        }
+        row->unbilled = kinds_sum(entry.record.tally.active) - breakdown_linked(&billed, NULL);
     }
-    add_reasons(review, &entry.record, slot, row, &doubted);
-    row->expired = is_billed ? day_expired_members(&entry.record) +
-                                   breakdown_sum(&billed, HQ_LINK_HOME, NULL).expired
-                             : expired_without_home(review, &entry.record, slot);
-    if (!row->doubts_all) {
-        breakdown_keep_expired(&billed);
-    } else if (!is_billed) { /* the members without a home are in doubt, but have no dues */
-        billed = review->with_home;
-        row->members = kinds_sum(entry.record.tally.active) - breakdown_linked(&billed, NULL);
-    }
-    if (!row->doubts_all && (!is_billed || !billed.known))
-        row->members = row->expired;
+    row->has_figures &= breakdown_add(&row->dues, &billed);
+}
+
+static enum status add_doubted(void *context, const struct doubted *doubted)
+{
+    const struct review *review = context;
+    const struct counted_entry *entry = doubted->entry;
+    struct row *row = &review->rows[doubted->row];
+    /* A person without a home is not among the chapter's members. */
+    const bool is_in_tally = doubted->doubt != DOUBT_HOMELESS;
+
+    row->named++;
+    if (doubted->doubt == DOUBT_PAST_GRACE && row->doubts_expired)
+        return OK;
+    row->doubts[doubted->doubt]++;
+    if (row->doubts_all && is_in_tally)
+        return OK;
+    const struct named_rate *rate =
+        terms_class_rate(&review->day->result.terms, entry->member_class);
+    struct breakdown_line *line = breakdown_line_of(&row->dues, rate != NULL ? rate->name : "");
+
+    if (line == NULL || !doubted->affects_dues || entry->kind - 1u >= KINDS)
+        row->unbilled++;
     else
-        row->has_figures &= breakdown_add(&doubted, &billed);
-    add_people(review, &entry.record, slot, row, &doubted);
+        line->active[entry->kind - 1]++;
+    return OK;
+}
+
+/* A row that has something to say, with its totals. */
+struct finding {
+    const struct row *row;
+    uint64_t members;
+    bool has_amount;
+    int64_t amount;
+};
+
+static bool needs_a_look(const struct row *row)
+{
+    uint64_t count = row->reason_count;
+
+    for (int doubt = 0; doubt < DOUBT_COUNT; doubt++)
+        count += row->doubts[doubt];
+    return count != 0;
+}
+
+static struct finding finding_of(const struct day *day, const struct row *row)
+{
+    struct day_terms terms = day->result.terms;
+    struct bill bill;
+
     terms.paid_up = false;
     terms.chapter_rate = 0;
-    row->has_amount = bill_compute(&terms, &doubted, &bill) && terms.currency[0] != '\0';
-    row->members += kinds_sum(bill.billed);
-    row->amount = is_billed || shares.size != 0 ? bill.amount : 0;
+    const bool is_computed = bill_compute(&terms, &row->dues, &bill);
+    const bool has_dues = bill_applies_to(row->code) || day->result.shares.exists;
+
+    return (struct finding){ .row = row,
+                             .members = row->unbilled + kinds_sum(bill.billed),
+                             .has_amount =
+                                 row->has_figures && is_computed && terms.currency[0] != '\0',
+                             .amount = has_dues ? bill.amount : 0 };
 }
 
-/* Many chapters may rightly have no classes, and must not bury a missing count. */
-static bool is_urgent(const struct row *row)
+/* A fault of the whole count comes before single people. */
+static int compare_findings(const void *a, const void *b)
 {
-    return row->reason_count > 1 ||
-           (row->reason_count == 1 && strcmp(row->reasons[0], "no-classes") != 0);
-}
+    const struct finding *left = a;
+    const struct finding *right = b;
 
-static int compare_rows(const void *a, const void *b)
-{
-    const struct row *left = a;
-    const struct row *right = b;
-
-    if (is_urgent(left) != is_urgent(right))
-        return is_urgent(left) ? -1 : 1;
+    if ((left->row->reason_count == 0) != (right->row->reason_count == 0))
+        return left->row->reason_count != 0 ? -1 : 1;
     if (left->members != right->members)
         return left->members > right->members ? -1 : 1;
-    return strcmp(left->code, right->code);
+    return strcmp(left->row->code, right->row->code);
 }
 
 /* Name the secretary, or else another officer. */
@@ -324,13 +298,19 @@ static void write_officer(struct node *node, const char *code, struct mp_writer 
     value_write_key_text(writer, "ask", holder);
 }
 
-static void write_row(struct node *node, const struct row *row, bool closing,
-                      struct mp_writer *writer)
+static void write_doubt(const struct row *row, enum doubt doubt, struct mp_writer *writer)
 {
+    mp_write_key_uint(writer, doubt_name(doubt), row->doubts[doubt]);
+}
+
+static void write_finding(struct node *node, const struct finding *finding, bool closing,
+                          struct mp_writer *writer)
+{
+    const struct row *row = finding->row;
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "amount");
-    if (row->has_amount)
-        mp_write_int(writer, row->amount);
+    if (finding->has_amount)
+        mp_write_int(writer, finding->amount);
     else
         mp_write_nil(writer);
     if (closing) /* "days.show" must not reveal names */
@@ -338,15 +318,45 @@ static void write_row(struct node *node, const struct row *row, bool closing,
     mp_write_key_text(writer, "chapter", row->code);
     mp_write_key_uint(writer, "expired", row->expired);
     value_write_key_time(writer, "list_read", row->list_read_s);
-    value_write_key_uint_if(writer, "members", row->has_figures, row->members);
+    value_write_key_uint_if(writer, "members", row->has_figures, finding->members);
     mp_write_key_text(writer, "name", roster_name_of(node, row->code));
+    mp_write_key_uint(writer, "named", row->named);
+    write_doubt(row, DOUBT_HOMELESS, writer);
+    write_doubt(row, DOUBT_PAST_GRACE, writer);
     mp_write_text(writer, "reasons");
     mp_write_array(writer, row->reason_count);
     for (size_t i = 0; i < row->reason_count; i++)
         mp_write_text(writer, row->reasons[i]);
-    mp_write_key_uint(writer, "twice", row->twice);
-    mp_write_key_uint(writer, "undated", row->undated);
+    write_doubt(row, DOUBT_SIMILAR, writer);
+    write_doubt(row, DOUBT_TWICE, writer);
+    write_doubt(row, DOUBT_UNDATED, writer);
     mp_map_end(writer, map);
+}
+
+static enum status list_twice(void *context, const struct counted_member *member)
+{
+    struct listing *twice = context;
+
+    if (member->doubt != DOUBT_TWICE || twice->count == TWICE_MAX)
+        return OK;
+    struct mp_writer *writer = listing_add(twice);
+
+    mp_write_map(writer, 2);
+    mp_write_key_text(writer, "chapter", member->doubted_in);
+    value_write_key_uuid(writer, "id", member->id);
+    return OK;
+}
+
+static void write_twice_counted(struct node *node, int32_t date, struct mp_writer *writer)
+{
+    const struct counting counting = { .feed = node->feeds->own,
+                                       .date = date,
+                                       .homes_on = date };
+    CLEANUP(listing_done) struct listing twice = { 0 };
+
+    listing_init(&twice);
+    if (counting_walk(node, &counting, list_twice, &twice) == OK)
+        listing_write(writer, "twice_counted", &twice);
 }
 
 enum status day_write_review(struct request *request, const struct day *day,
@@ -354,30 +364,31 @@ enum status day_write_review(struct request *request, const struct day *day,
                              struct mp_writer *writer)
 {
     struct node *node = request->node;
-    CLEANUP(review_done) struct review review = { .node = node, .day = day, .homes = homes };
-    CLEANUP(listing_done) struct listing rows = { 0 };
-    const int32_t date = day->result.terms.date;
-    const struct counting counting = { .feed = node->feeds->own,
-                                       .date = date,
-                                       .homes_on = date };
     const bool closing = request->asked != 0;
-    const enum status status = index_people(&review);
+    CLEANUP(review_done)
+    struct review review = { .node = node,
+                             .day = day,
+                             .is_current = !day->closed || closing,
+                             .homes = homes,
+                             .rows = calloc(day->result.count + 1, sizeof *review.rows) };
+    struct finding findings[ORIGINS_MAX];
+    size_t count = 0;
 
-    review.is_current = !day->closed || closing;
-    listing_init(&rows);
-    listing_init(&review.twice);
-    const bool names_twice = node->self->is_hq && day->result.shares.exists &&
-                             review.is_current &&
-                             counting_walk(node, &counting, list_twice, &review) == OK;
+    if (review.rows == NULL)
+        return NO_MEMORY;
+    for (size_t i = 0; i < day->result.count; i++)
+        review_tally(&review, i, problems[i]);
+    const enum status status = doubts_walk(node, day, add_doubted, &review);
 
     for (size_t i = 0; i < day->result.count; i++)
-        review_chapter(&review, i, problems[i]);
-    qsort(review.rows, day->result.count, sizeof review.rows[0], compare_rows);
-    for (const struct row *row = review.rows; row < review.rows + day->result.count; row++)
-        if (row->reason_count + row->expired + row->undated + row->twice != 0)
-            write_row(node, row, closing, listing_add(&rows));
-    listing_write(writer, "review", &rows);
-    if (names_twice)
-        listing_write(writer, "twice_counted", &review.twice);
+        if (needs_a_look(&review.rows[i]))
+            findings[count++] = finding_of(day, &review.rows[i]);
+    qsort(findings, count, sizeof findings[0], compare_findings);
+    mp_write_text(writer, "review");
+    mp_write_array(writer, count);
+    for (size_t i = 0; i < count; i++)
+        write_finding(node, &findings[i], closing, writer);
+    if (node->self->is_hq && day->result.shares.exists && review.is_current)
+        write_twice_counted(node, day->result.terms.date, writer);
     return status;
 }

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* roll.c - Handle "roll.list" and "roll.prove" for the voters of this chapter or of the
- * federation. */
+ * federation.  "roll.list" also names the people in doubt. */
 #include "proto/members/roll.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/days/day_classes.h"
+#include "daemon/control/days/doubts.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
@@ -92,10 +93,11 @@ enum status control_roll_prove(struct request *request, struct mp_writer *writer
 }
 
 /* Write a voter with their current name and e-mail address.  A chapter's voter who has since
- * been removed appears as a number only. */
-static enum status write_voter(struct node *node, const struct voter *voter, bool all,
+ * been removed appears as a number only.  `home` is NULL on a chapter's own roll. */
+static enum status write_voter(struct node *node, const struct voter *voter, const char *home,
                                struct mp_writer *writer)
 {
+    const bool all = home != NULL;
     struct change row = { .tiers = 0 };
     enum status status = typed_records_read(node, voter->feed, RECORD_MEMBER, voter->id, &row);
     struct slice values[TIERS_ALL] = { row.value[TIER_FEDERATION], row.value[TIER_HQ] };
@@ -109,6 +111,8 @@ static enum status write_voter(struct node *node, const struct voter *voter, boo
                           node->feeds->list[voter->counted_in]->stored.origin);
     if (present)
         value_write_key_text(writer, "email", history_text(values, "email"));
+    if (all)
+        mp_write_key_text(writer, "home", home);
     if (present || all) {
         value_write_key_uuid(writer, "id", voter->id);
         mp_write_key_text(writer, "kind", member_kind_name(voter->kind));
@@ -142,6 +146,7 @@ void day_write_voter_list(struct mp_writer *writer, const struct day *day,
         mp_write_key_uint(writer, "repeated", voters->chapters[i].repeated);
         mp_write_key_uint(writer, "signed", voters->chapters[i].signed_count);
         mp_write_key_uint(writer, "uncertain", voters->chapters[i].uncertain);
+        day_classes_write_kinds(writer, "voters_by_home", voters->chapters[i].by_home);
         mp_write_key_bool(writer, "withholds", voters->chapters[i].withholds);
         mp_map_end(writer, row);
     }
@@ -151,7 +156,7 @@ void day_write_voter_list(struct mp_writer *writer, const struct day *day,
     mp_map_end(writer, map);
 }
 
-/* The next two functions list the page at `*index`, and advance it.  It is 0 after the last. */
+/* The next functions list the page at `*index`, and advance it.  It is 0 after the last. */
 
 static enum status list_all(struct request *request, struct ledger_day *held, size_t *index,
                             struct listing *rows)
@@ -175,7 +180,9 @@ static enum status list_all(struct request *request, struct ledger_day *held, si
     for (; status == OK && *index < voters->count && rows->items.size < CONTROL_PAGE_SIZE;
          ++*index)
         if (voters->list[*index].number != 0)
-            status = write_voter(node, &voters->list[*index], true, listing_add(rows));
+            status = write_voter(node, &voters->list[*index],
+                                 held->day.tallies[voters->list[*index].home].code,
+                                 listing_add(rows));
     if (*index >= voters->count)
         *index = 0;
     return status == OK ? OK : day_lacks(request, status, "a chapter");
@@ -200,16 +207,80 @@ static enum status list_own(struct request *request, size_t *index, struct listi
 
         memcpy(voter.id, place->id, ID_SIZE);
         if (!roll_place_lacks_vote(place))
-            status = write_voter(node, &voter, false, listing_add(rows));
+            status = write_voter(node, &voter, NULL, listing_add(rows));
     }
     *index = block.count == ROLL_BLOCK ? *index + 1 : 0;
     return status == OK || status == NOT_FOUND ? OK : request_store_error(request, status);
 }
 
+struct naming {
+    struct request *request;
+    const struct day *day;
+    struct listing *rows;
+    size_t first, count; /* where the page begins, and how many people have been visited */
+};
+
+/* Return AGAIN when the page is full. */
+static enum status name_doubted(void *context, const struct doubted *doubted)
+{
+    struct naming *naming = context;
+    struct node *node = naming->request->node;
+    const struct argument *only = ARGUMENT(naming->request, chapter);
+    const char *code = naming->day->tallies[doubted->row].code;
+    uint32_t feed = feeds_find(node, doubted->counted_in);
+    struct change row = { .tiers = 0 };
+
+    if (feed == NO_PEER || (only->given && strcmp(only->code, code) != 0))
+        return OK;
+    if (naming->rows->items.size >= CONTROL_PAGE_SIZE)
+        return AGAIN;
+    if (naming->count++ < naming->first)
+        return OK;
+    const bool present =
+        counted_lists_follow(node, doubted->entry, &feed, &row) == ENTRY_IS_PRESENT;
+    struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
+    enum status status = OK;
+
+    if (present)
+        memcpy(values, row.value, TIERS_PUBLISHED * sizeof *values);
+    if (present && feed == node->feeds->own)
+        status = store_get_private(&node->turn->txn, row.id, &values[TIER_CHAPTER]);
+    struct mp_writer *writer = listing_add(naming->rows);
+    const size_t map = mp_map_begin(writer);
+    value_write_key_string(writer, "also_in", doubted->also_in);
+    mp_write_key_text(writer, "chapter", code);
+    mp_write_key_text(writer, "doubt", doubt_name(doubted->doubt));
+    value_write_key_text(writer, "email", history_text(values, "email"));
+    value_write_key_uuid(writer, "id", present ? row.id : doubted->entry->id);
+    value_write_key_text(writer, "name", history_text(values, "name"));
+    value_write_key_text(writer, "status", history_text(values, "status"));
+    mp_map_end(writer, map);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status list_doubted(struct request *request, struct ledger_day *held, size_t *index,
+                                struct listing *rows)
+{
+    struct naming naming = {
+        .request = request, .day = &held->day, .rows = rows, .first = *index
+    };
+    enum status status = day_of_request(request, DAY_OPENED, held);
+
+    if (status != OK)
+        return status;
+    if (!request->node->self->is_hq)
+        return request_error(request, REFUSED, "run this command at HQ",
+                             "only HQ can name the people in doubt");
+    status = doubts_walk(request->node, &held->day, name_doubted, &naming);
+    *index = status == AGAIN ? naming.count : 0;
+    return status == OK || status == AGAIN ? OK : request_store_error(request, status);
+}
+
 enum status control_roll_list(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing rows = { 0 };
-    const bool all = ARGUMENT(request, all)->flag;
+    const bool doubts = ARGUMENT(request, doubts)->flag;
+    const bool all = ARGUMENT(request, all)->flag && !doubts;
     struct ledger_day held;
     char text[24];
     enum status status;
@@ -218,11 +289,19 @@ enum status control_roll_list(struct request *request, struct mp_writer *writer)
         text[strspn(text, "0123456789")] != '\0')
         return request_error(request, USAGE, "start again without a cursor",
                              "the cursor is not valid for this command");
+    if (ARGUMENT(request, chapter)->given && !doubts)
+        return request_error(request, USAGE, "leave out the chapter",
+                             "only the people in doubt can be listed for one chapter");
     size_t index = strtoul(text, NULL, 10);
 
     listing_init(&rows);
-    if ((status = all ? list_all(request, &held, &index, &rows)
-                      : list_own(request, &index, &rows)) != OK)
+    if (doubts)
+        status = list_doubted(request, &held, &index, &rows);
+    else if (all)
+        status = list_all(request, &held, &index, &rows);
+    else
+        status = list_own(request, &index, &rows);
+    if (status != OK)
         return status;
     const size_t map = mp_map_begin(writer);
     (void)snprintf(text, sizeof text, "%zu", index);

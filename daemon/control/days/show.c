@@ -45,6 +45,7 @@ struct line {
     struct comparison own; /* the check of the chapter's first tally */
     uint64_t came_s;
     uint64_t members[KINDS]; /* by home */
+    uint64_t expired;        /* among those */
 };
 
 static enum status read_line(struct node *node, const struct day *day, size_t index,
@@ -180,6 +181,7 @@ static void write_line(struct request *request, const struct day_terms *terms,
     mp_write_key_uint(writer, "lapses_waiting", day_expired(record));
     mp_write_key_uint(writer, "linked", breakdown_linked(&breakdown, NULL));
     day_write_members(writer, line->members);
+    mp_write_key_uint(writer, "members_expired", line->expired);
     mp_write_key_uint(writer, "memberships", kinds_sum(tally->active));
     mp_write_key_text(writer, "name", roster_name_of(request->node, line->code));
     mp_write_key_uint(writer, "organizations", tally->active[KIND_ORGANIZATION - 1]);
@@ -397,6 +399,8 @@ enum status day_show(struct request *request, struct mp_writer *writer)
             return request_store_error(request, status);
         for (int kind = 0; kind < KINDS && feed != NO_PEER; kind++)
             line.members[kind] += (uint64_t)homes.moved[feed][kind];
+        if (line.held)
+            line.expired = day_expired_at_home(node, &held.day, &line.entry, line.slot, &homes);
         if (line.held || line.has_own)
             write_line(request, terms, &line, sum.problems[i], writer);
         add_to_region(node, &line, &regions);
@@ -409,8 +413,8 @@ enum status day_show(struct request *request, struct mp_writer *writer)
     subtotals_write(writer, &regions);
     if ((status = day_write_review(request, &held.day, sum.problems, &homes, writer)) != OK)
         return request_store_error(request, status);
-    if (ARGUMENT(request, deep)->flag && day_has_voter_list(node, &held) &&
-        voters_list(node, &held.day, &voters) == OK)
+    if ((ARGUMENT(request, deep)->flag || request->asked != 0) &&
+        day_has_voter_list(node, &held) && voters_list(node, &held.day, &voters) == OK)
         day_write_voter_list(writer, &held.day, &voters);
     day_classes_write_voters(writer, classes.knows_voters ? classes.voters : NULL,
                              &held.day.result.terms, classes.complete ? &classes.sum : NULL);

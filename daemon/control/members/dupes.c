@@ -38,6 +38,30 @@ static struct slice text_of(const struct change *member, const char *name)
     return text;
 }
 
+/* Build the key for a chapter's present member.  Return false without an e-mail address. */
+static bool name_note_of(struct node *node, const char *code, const uint8_t id[ID_SIZE],
+                         char out[META_NAME_SIZE])
+{
+    struct store_membership membership;
+    struct change member;
+
+    memcpy(membership.id, id, ID_SIZE);
+    if (!typed_records_get(node, feeds_find(node, code), RECORD_MEMBER, id, &member) ||
+        !persons_email_hash(text_of(&member, "email"), membership.hash))
+        return false;
+    dupes_name_note(&membership, out);
+    return true;
+}
+
+bool dupes_is_kept(struct node *node, const char *code, const uint8_t id[ID_SIZE])
+{
+    char note[META_NAME_SIZE];
+    uint64_t kept = 0;
+
+    return name_note_of(node, code, id, note) &&
+           store_get_meta_uint(&node->turn->txn, note, &kept) == OK && kept != 0;
+}
+
 static enum status list_one(struct node *node, struct store_txn *txn,
                             const struct store_membership *membership, struct listing *listing)
 {
@@ -124,20 +148,14 @@ enum status control_members_dupes(struct request *request, struct mp_writer *wri
 enum status control_members_dupes_keep(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
-    struct store_membership membership;
     char note[META_NAME_SIZE];
-    struct change member;
 
     if (!node->self->is_hq)
         return only_hq(request);
-    memcpy(membership.id, ARGUMENT(request, id)->id, ID_SIZE);
-    if (!typed_records_get(node, feeds_find(node, ARGUMENT(request, chapter)->code),
-                           RECORD_MEMBER, membership.id, &member) ||
-        !persons_email_hash(text_of(&member, "email"), membership.hash))
+    if (!name_note_of(node, ARGUMENT(request, chapter)->code, ARGUMENT(request, id)->id, note))
         return request_error(
             request, NOT_FOUND, "chapterctl members dupes",
             "that chapter has no member with that id, or the member has no e-mail address");
-    dupes_name_note(&membership, note);
     mp_write_map(writer, 0);
     return turn_write(node) == NULL
                ? node->turn->error

@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* doubts.c - Compare HQ's counted lists, and choose the reason and the row of each doubt. */
+#include "daemon/control/days/doubts.h"
+#include "daemon/control/members/dupes.h"
+#include "daemon/own/id_table.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+
+#include <sodium.h>
+
+struct search {
+    struct node *node;
+    const struct day *day;
+    size_t hq; /* its index among the participants */
+    struct participant {
+        struct counted_list list;
+        bool needs_dates;
+    } participants[ORIGINS_MAX];
+    struct id_table at_chapters; /* the hash of a name and address -> a chapter that has it */
+    struct id_table seen;        /* the same, for the entries that have been judged */
+};
+
+static void search_done(struct search *search)
+{
+    id_table_done(&search->at_chapters);
+    id_table_done(&search->seen);
+}
+
+const char *doubt_name(enum doubt doubt)
+{
+    static const char *const names[DOUBT_COUNT] = { [DOUBT_TWICE] = "twice",
+                                                    [DOUBT_SIMILAR] = "similar",
+                                                    [DOUBT_HOMELESS] = "no_home",
+                                                    [DOUBT_PAST_GRACE] = "past_grace",
+                                                    [DOUBT_UNDATED] = "undated" };
+
+    return names[doubt];
+}
+
+/* A date for paid-up members gives an expired one neither dues nor a vote. */
+static bool takes_part(const struct search *search, const struct counted_entry *entry)
+{
+    return !search->day->result.terms.paid_up || !(entry->flags & ENTRY_EXPIRED);
+}
+
+static bool can_repeat(const struct search *search, const struct counted_entry *entry)
+{
+    return takes_part(search, entry) && !sodium_is_zero(entry->person, ID_SIZE);
+}
+
+static enum status read_list(struct search *search, size_t index)
+{
+    struct participant *participant = &search->participants[index];
+    struct ledger_entry tally;
+    enum ledger_slot slot;
+    enum status status = OK;
+
+    if (ledger_get_counting(search->node, search->day, index, &tally, &slot) != OK)
+        return OK;
+    const struct counted_list list = counted_lists_get(search->node, &tally.record.tally, slot);
+    const bool hides_dates =
+        tally.record.private_dates || counted_lists_lacks_dates(list, &tally.record);
+
+    participant->list = list;
+    participant->needs_dates =
+        search->day->result.terms.paid_up && (index == search->hq || !hides_dates);
+    for (size_t at = 0; index != search->hq && at < list.count && status == OK; at++)
+        if (can_repeat(search, &list.entries[at]))
+            status = id_table_add(&search->at_chapters, list.entries[at].person,
+                                  (const uint8_t *)search->day->tallies[index].code);
+    return status;
+}
+
+/* The first record of a person is not in doubt, and neither is one that HQ has accepted. */
+static bool is_repeated(const struct search *search, struct doubted *doubted)
+{
+    const struct counted_entry *entry = doubted->entry;
+    const struct id_entry *first = id_table_next(&search->seen, entry->person, NULL);
+
+    if (first == NULL || !can_repeat(search, entry) ||
+        dupes_is_kept(search->node, doubted->counted_in, entry->id))
+        return false;
+    doubted->doubt = DOUBT_TWICE;
+    doubted->also_in = (const char *)first->id;
+    return true;
+}
+
+/* Take the doubt that HQ noted about one of its members when it chose the homes. */
+static bool is_doubted_at_home(const struct search *search, const struct counted_home *home,
+                               struct doubted *doubted)
+{
+    const struct counted_entry *entry = doubted->entry;
+
+    if (home->doubt == DOUBT_NONE || home->doubt >= DOUBT_COUNT || !takes_part(search, entry))
+        return false;
+    /* The chapter's entry of the same name and address stands for this doubt. */
+    if (home->doubt == DOUBT_TWICE &&
+        id_table_next(&search->at_chapters, entry->person, NULL) != NULL)
+        return false;
+    const size_t row = ledger_index_of(search->day, home->doubted_in);
+
+    if (row < search->day->result.count)
+        doubted->row = row;
+    doubted->doubt = (enum doubt)home->doubt;
+    doubted->also_in = home->doubt == DOUBT_TWICE ? "hq" : NULL;
+    doubted->affects_dues = true;
+    return true;
+}
+
+static struct doubted judge(const struct search *search, size_t index, size_t at)
+{
+    const struct participant *participant = &search->participants[index];
+    const struct counted_entry *entry = &participant->list.entries[at];
+    struct doubted doubted = { .doubt = DOUBT_NONE,
+                               .row = index,
+                               .counted_in = search->day->tallies[index].code,
+                               .entry = entry,
+                               .affects_dues = !(entry->flags & ENTRY_UNBILLED) };
+
+    if (entry->flags & ENTRY_ERASED)
+        return doubted;
+    if (entry->flags & ENTRY_PAST_GRACE) {
+        doubted.doubt = DOUBT_PAST_GRACE;
+        return doubted;
+    }
+    if (is_repeated(search, &doubted))
+        return doubted;
+    if (participant->list.homes != NULL &&
+        is_doubted_at_home(search, &participant->list.homes[at], &doubted))
+        return doubted;
+    if (participant->needs_dates && (entry->flags & ENTRY_UNDATED))
+        doubted.doubt = DOUBT_UNDATED;
+    return doubted;
+}
+
+static enum status walk_list(struct search *search, size_t index, doubts_visit *visit,
+                             void *context)
+{
+    const struct counted_list list = search->participants[index].list;
+    enum status status = OK;
+
+    for (size_t at = 0; at < list.count && status == OK; at++) {
+        const struct doubted doubted = judge(search, index, at);
+
+        if (doubted.doubt != DOUBT_NONE)
+            status = visit(context, &doubted);
+        if (status == OK && doubted.doubt != DOUBT_PAST_GRACE &&
+            can_repeat(search, doubted.entry) &&
+            id_table_next(&search->seen, doubted.entry->person, NULL) == NULL)
+            status = id_table_add(&search->seen, doubted.entry->person,
+                                  (const uint8_t *)doubted.counted_in);
+    }
+    return status;
+}
+
+enum status doubts_walk(struct node *node, const struct day *day, doubts_visit *visit,
+                        void *context)
+{
+    CLEANUP(search_done)
+    struct search search = { .node = node, .day = day, .hq = ledger_index_of(day, "hq") };
+    enum status status = OK;
+
+    if (!node->self->is_hq || search.hq == day->result.count)
+        return OK;
+    for (size_t i = 0; i < day->result.count && status == OK; i++)
+        status = read_list(&search, i);
+    /* HQ comes first, so that a chapter's record is the repeated one. */
+    if (status == OK)
+        status = walk_list(&search, search.hq, visit, context);
+    for (size_t i = 0; i < day->result.count && status == OK; i++)
+        if (i != search.hq)
+            status = walk_list(&search, i, visit, context);
+    return status;
+}
