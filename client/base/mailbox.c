@@ -10,25 +10,44 @@
 
 #define ADDRESS_SIZE 1024
 
-bool mailbox_key(struct slice address, uint64_t *out_key)
+_Static_assert(MAILBOX_SIZE > ADDRESS_SIZE + IDN2_DOMAIN_MAX_LENGTH, "any domain fits");
+
+static bool is_ascii(const char *text)
 {
-    char text[ADDRESS_SIZE + IDN2_DOMAIN_MAX_LENGTH + 1];
+    for (; *text != '\0'; text++)
+        if ((unsigned char)*text >= 0x80)
+            return false;
+    return true;
+}
+
+enum status mailbox_in_ascii(struct slice address, char out[MAILBOX_SIZE])
+{
     char *ascii = NULL;
     char *domain;
-    size_t size;
 
-    if (!slice_copy_text(text_trim(address), text, ADDRESS_SIZE) ||
-        (domain = strrchr(text, '@')) == NULL)
-        return person_address_key(address, out_key);
+    if (!slice_copy_text(text_trim(address), out, ADDRESS_SIZE) ||
+        (domain = strrchr(out, '@')) == NULL)
+        return INVALID;
     domain++;
-    /* A domain that is plain ASCII, or not a valid name, is compared as it is written. */
-    if (domain[strspn(domain, "abcdefghijklmnopqrstuvwxyz0123456789.-")] != '\0' &&
+    if (!is_ascii(domain) &&
         idn2_to_ascii_8z(domain, &ascii, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL) == IDN2_MALLOC)
-        return false;
+        return NO_MEMORY;
     if (ascii != NULL) {
-        (void)snprintf(domain, sizeof text - (size_t)(domain - text), "%s", ascii);
+        (void)snprintf(domain, MAILBOX_SIZE - (size_t)(domain - out), "%s", ascii);
         idn2_free(ascii);
     }
-    size = strlen(text);
-    return person_address_key(slice_of(text, size - (text[size - 1] == '.')), out_key);
+    char *last = strchr(out, '\0') - 1;
+
+    if (*last == '.')
+        *last = '\0';
+    return OK;
+}
+
+bool mailbox_key(struct slice address, uint64_t *out_key)
+{
+    char text[MAILBOX_SIZE];
+    const enum status status = mailbox_in_ascii(address, text);
+
+    return status != NO_MEMORY &&
+           person_address_key(status == OK ? slice_of_text(text) : address, out_key);
 }

@@ -9,6 +9,11 @@
 
 #include "proto/base/mp.h"
 
+#define MAILBOX_SIZE 1280 /* an address of up to 1,023 bytes, with room for any domain */
+
+/* Write an address without surrounding space, and with its domain in ASCII if it is a valid
+ * name.  Return INVALID if it is too long or has no "@", or NO_MEMORY. */
+enum status mailbox_in_ascii(struct slice address, char out[MAILBOX_SIZE]) MUST_CHECK;
 /* Hash an address, which must be valid UTF-8.  Returns false only if memory runs out. */
 bool mailbox_key(struct slice address, uint64_t *out_key) MUST_CHECK;
 

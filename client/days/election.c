@@ -14,6 +14,7 @@
 #include <string.h>
 
 #define DIGITS "0123456789"
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define FRACTION_DIGITS_MAX 6
 
 /* --- who votes ---------------------------------------------------------------------------- */
@@ -63,14 +64,36 @@ uint64_t election_expired(const struct electorate *electorate, const json_t *fig
 
 /* --- the roll ----------------------------------------------------------------------------- */
 
+/* Belenios refuses a whole list for one address that breaks this rule. */
+static bool belenios_takes(struct slice email)
+{
+    char address[MAILBOX_SIZE];
+
+    if (mailbox_in_ascii(email, address) != OK)
+        return false;
+    const size_t name_size = strspn(address, LETTERS DIGITS "._%+-");
+
+    if (name_size == 0 || address[name_size] != '@')
+        return false;
+    const char *domain = address + name_size + 1;
+    const char *dot = strrchr(domain, '.');
+
+    if (dot == NULL || dot == domain || domain[strspn(domain, LETTERS DIGITS ".-")] != '\0')
+        return false;
+    const size_t ending_size = strspn(dot + 1, LETTERS);
+
+    return ending_size >= 2 && dot[1 + ending_size] == '\0';
+}
+
 /* Decode a row, and decide whether it gets a ballot unless an earlier one has the same
  * mailbox. */
-static struct roll_row row_of(const struct electorate *electorate, struct slice raw)
+static struct roll_row row_of(const struct roll *roll, struct slice raw)
 {
-    static const char *const keys[] = { "chapter", "email", "id", "kind", "name" };
+    static const char *const keys[] = { "chapter", "email", "home", "id", "kind", "name" };
     struct mp_fields field = mp_fields_of_validated(raw, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
     struct roll_row row = { .raw = raw, .reason = REMOVED };
-    struct slice *const texts[] = { &row.chapter, &row.email, &row.id, &row.kind, &row.name };
+    struct slice *const texts[] = { &row.chapter, &row.email, &row.home,
+                                    &row.id,      &row.kind,  &row.name };
     struct mp_reader reader;
 
     while (mp_fields_next(&field)) {
@@ -83,12 +106,14 @@ static struct roll_row row_of(const struct electorate *electorate, struct slice 
             if (slice_is_text(field.name, keys[i]))
                 *texts[i] = mp_read_str(&reader, RECORD_SIZE_MAX);
     }
-    if (row.kind.size != 0 && !electorate->votes[member_kind_of(row.kind)])
+    if (row.kind.size != 0 && !roll->electorate.votes[member_kind_of(row.kind)])
         row.reason = OTHER_KIND;
-    /* Belenios reads anything after a comma as a login and a weight. */
+    /* A text with a comma is not one address. */
     if (row.reason == BALLOT &&
         (row.email.size == 0 || memchr(row.email.data, ',', row.email.size) != NULL))
         row.reason = NO_ADDRESS;
+    if (row.reason == BALLOT && roll->for_belenios && !belenios_takes(row.email))
+        row.reason = REFUSED_ADDRESS;
     return row;
 }
 
@@ -99,7 +124,7 @@ static enum status keep_page(struct roll *roll, struct slice page, struct sorter
 
     mp_reader_init_validated(&reader, page);
     for (size_t left = mp_read_array(&reader, SIZE_MAX); left > 0 && status == OK; left--) {
-        const struct roll_row row = row_of(&roll->electorate, mp_read_raw(&reader, SIZE_MAX));
+        const struct roll_row row = row_of(roll, mp_read_raw(&reader, SIZE_MAX));
         struct sort_record voter = { .value = row.number };
 
         if ((status = spool_add_item(&roll->rows, row.raw)) == OK && row.reason == BALLOT)
@@ -149,7 +174,7 @@ bool roll_next(struct roll *roll, struct roll_row *out)
     enum status status;
 
     while ((status = spool_next_item(&roll->rows, &roll->offset, &raw)) == OK) {
-        *out = row_of(&roll->electorate, raw);
+        *out = row_of(roll, raw);
         if (roll->next_sharing.high < out->number &&
             (status = sorter_next(roll->sharing, &roll->next_sharing)) == NOT_FOUND)
             roll->next_sharing.high = UINT64_MAX;
@@ -164,7 +189,8 @@ bool roll_next(struct roll *roll, struct roll_row *out)
             return true;
     }
     /* A chapter's roll lacks the kind of a removed member, so compare with the tally. */
-    const size_t present = count[BALLOT] + count[NO_ADDRESS] + count[SHARED_MAILBOX];
+    const size_t present =
+        count[BALLOT] + count[NO_ADDRESS] + count[REFUSED_ADDRESS] + count[SHARED_MAILBOX];
 
     roll->gone = roll->all                ? count[REMOVED]
                  : present < roll->voters ? roll->voters - present
@@ -200,7 +226,9 @@ enum exit_code roll_read(struct session *session, const char *date, const json_t
     CLEANUP(pages_done) struct pages pages = pages_of(session, "roll.list", wanted);
     enum exit_code code;
 
-    *out = (struct roll){ .session = session, .all = json_flag(args, "all") };
+    *out = (struct roll){ .session = session,
+                          .all = json_flag(args, "all"),
+                          .for_belenios = strcmp(json_text(args, "for"), "belenios") == 0 };
     pages.rows_key = "members";
     if (!electorate_read(session_options(session), args, &out->electorate))
         return EXIT_USAGE;

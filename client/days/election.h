@@ -25,7 +25,15 @@ bool electorate_read(const struct options *options, const json_t *args,
 /* Count the voters who had expired, in a count date or a chapter from "days.show". */
 uint64_t election_expired(const struct electorate *electorate, const json_t *figures);
 
-enum reason { BALLOT, REMOVED, OTHER_KIND, NO_ADDRESS, SHARED_MAILBOX, REASON_COUNT };
+enum reason {
+    BALLOT,
+    REMOVED,
+    OTHER_KIND,
+    NO_ADDRESS,
+    REFUSED_ADDRESS,
+    SHARED_MAILBOX,
+    REASON_COUNT
+};
 
 /* The places on a roll, grouped by the reason why they get no ballot. */
 struct ballots {
@@ -37,6 +45,7 @@ struct roll {
     struct session *session;
     struct electorate electorate;
     bool all; /* the federation's voters, and not only this chapter's */
+    bool for_belenios;
     enum exit_code code;
     struct spool rows;
     uint64_t offset;
@@ -51,13 +60,13 @@ struct roll {
 
 struct roll_row {
     struct slice raw; /* as in "roll.list" */
-    struct slice chapter, email, id, kind, name;
+    struct slice chapter, email, home, id, kind, name;
     uint64_t number;
     uint64_t same_mailbox_as; /* an earlier number, or 0 */
     enum reason reason;
 };
 
-/* Fetch the voters that "kinds" and "all" in args select.  Call roll_done() even after a
+/* Fetch the voters that "kinds", "all" and "for" in args select.  Call roll_done() even after a
  * failure. */
 enum exit_code roll_read(struct session *session, const char *date, const json_t *args,
                          struct roll *out) MUST_CHECK;

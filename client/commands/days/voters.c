@@ -2,6 +2,7 @@
 /* voters.c - Implement `roll export` and `roll quorum`.
  *
  * The export reports every voter who does not get a ballot. */
+#include "client/base/mailbox.h"
 #include "client/commands/command.h"
 #include "client/commands/days/day_classes.h"
 #include "client/commands/days/day_notes.h"
@@ -12,7 +13,6 @@
 #include "client/output/table.h"
 #include "client/session/json_mp.h"
 #include "client/session/session.h"
-#include "proto/base/text_key.h"
 #include "proto/base/words.h"
 
 #include <inttypes.h>
@@ -24,14 +24,16 @@
 
 static void print_addresses(struct roll *roll)
 {
-    char address[RECORD_SIZE_MAX];
+    char address[MAILBOX_SIZE];
 
-    for (struct roll_row row; roll_next(roll, &row);)
-        if (row.reason == BALLOT) {
-            (void)slice_copy_text(text_trim(row.email), address, sizeof address);
-            print_escaped(stdout, address);
-            fputc('\n', stdout);
-        }
+    for (struct roll_row row; roll->code == EXIT_OK && roll_next(roll, &row);) {
+        if (row.reason != BALLOT)
+            continue;
+        roll->code = report_temporary(session_options(roll->session),
+                                      mailbox_in_ascii(row.email, address));
+        if (roll->code == EXIT_OK)
+            puts(address);
+    }
 }
 
 static void print_csv(struct roll *roll)
@@ -39,7 +41,7 @@ static void print_csv(struct roll *roll)
     const bool terminal = isatty(STDOUT_FILENO) == 1;
     char text[RECORD_SIZE_MAX];
 
-    printf("number,id,kind,name,email%s\n", roll->all ? ",chapter,same_mailbox_as" : "");
+    printf("number,id,kind,name,email%s\n", roll->all ? ",chapter,same_mailbox_as,home" : "");
     for (struct roll_row row; roll_next(roll, &row);) {
         const struct slice cells[] = { row.id, row.kind, row.name, row.email, row.chapter };
 
@@ -49,18 +51,23 @@ static void print_csv(struct roll *roll)
             fputc(',', stdout);
             (terminal ? table_print_csv_field : table_print_csv_text)(stdout, text);
         }
-        if (roll->all && row.same_mailbox_as != 0)
-            printf(",%" PRIu64 "\n", row.same_mailbox_as);
-        else
-            fputs(roll->all ? ",\n" : "\n", stdout);
+        if (roll->all) {
+            fputc(',', stdout);
+            if (row.same_mailbox_as != 0)
+                printf("%" PRIu64, row.same_mailbox_as);
+            (void)slice_copy_text(row.home, text, sizeof text);
+            printf(",%s", text);
+        }
+        fputc('\n', stdout);
     }
 }
 
-static void print_array(const struct options *options, struct roll *roll, bool belenios)
+static void print_array(const struct options *options, struct roll *roll)
 {
     static const char *const reasons[REASON_COUNT] = { [REMOVED] = "removed",
                                                        [OTHER_KIND] = "kind",
                                                        [NO_ADDRESS] = "no-address",
+                                                       [REFUSED_ADDRESS] = "no-address",
                                                        [SHARED_MAILBOX] = "shared-mailbox" };
     const char *separator = "";
 
@@ -68,7 +75,7 @@ static void print_array(const struct options *options, struct roll *roll, bool b
     for (struct roll_row row; roll->code == EXIT_OK && roll_next(roll, &row); separator = ",") {
         json_auto_t *member = json_mp_read(row.raw);
 
-        if (belenios && row.reason != BALLOT)
+        if (roll->for_belenios && row.reason != BALLOT)
             json_set_text(member, "left_out", reasons[row.reason]);
         if (roll->all && row.same_mailbox_as != 0)
             json_set_count(member, "same_mailbox_as", row.same_mailbox_as);
@@ -133,9 +140,9 @@ static void warn_of(const struct options *options, const struct ballots *ballots
 }
 
 /* Say how the list differs from the voters that the quorum counts. */
-static void report_ballots(const struct options *options, const struct roll *roll,
-                           bool belenios)
+static void report_ballots(const struct options *options, const struct roll *roll)
 {
+    const bool belenios = roll->for_belenios;
     const struct ballots *ballots = &roll->ballots;
     const uint64_t voters = roll->voters;
     const size_t others = ballots->count[OTHER_KIND];
@@ -164,24 +171,31 @@ static void report_ballots(const struct options *options, const struct roll *rol
     if (belenios || roll->all)
         warn_of(options, ballots, NO_ADDRESS, "voter has no usable e-mail address",
                 "voters have no usable e-mail address");
+    warn_of(options, ballots, REFUSED_ADDRESS,
+            "voter has an e-mail address that Belenios refuses",
+            "voters have an e-mail address that Belenios refuses");
+    if (ballots->count[REFUSED_ADDRESS] != 0)
+        report_notice(
+            options,
+            "Before the @, Belenios takes only ASCII letters, digits and the characters . _ %% "
+            "+ -. Enter another address for these voters, and export again.");
     warn_of(options, ballots, SHARED_MAILBOX, "voter has the same mailbox as an earlier voter",
             "voters have the same mailbox as an earlier voter");
 }
 
-static enum exit_code print_roll(const struct options *options, struct roll *roll,
-                                 bool belenios)
+static enum exit_code print_roll(const struct options *options, struct roll *roll)
 {
-    const bool addresses = belenios && options->form != OUTPUT_JSON;
+    const bool addresses = roll->for_belenios && options->form != OUTPUT_JSON;
 
     if (addresses)
         print_addresses(roll);
     else if (options->form == OUTPUT_JSON)
-        print_array(options, roll, belenios);
+        print_array(options, roll);
     else
         print_csv(roll);
     if (roll->code != EXIT_OK)
         return roll->code;
-    report_ballots(options, roll, belenios);
+    report_ballots(options, roll);
     day_note_expired_voters(options, election_expired(&roll->electorate, roll->figures));
     return (roll->all && !report_list(options, roll->summary)) ||
                    (addresses && roll->ballots.count[BALLOT] < roll->voters)
@@ -213,7 +227,6 @@ static enum exit_code run_roll_export(struct session *session, struct arguments 
     json_auto_t *args = json_object();
     CLEANUP(roll_done) struct roll roll = { .figures = NULL };
     const char *form;
-    bool belenios;
     enum exit_code code;
 
     if (!arguments_date(&options, arguments.words[0], args))
@@ -224,12 +237,11 @@ static enum exit_code run_roll_export(struct session *session, struct arguments 
                      "\"%s\" is not a known format for a voter roll", form);
         return EXIT_USAGE;
     }
-    belenios = strcmp(form, "belenios") == 0;
     if ((code = roll_read(session, arguments.words[0], arguments.args, &roll)) != EXIT_OK)
         return code;
     if (options.form != OUTPUT_JSON)
         options.form = OUTPUT_CSV;
-    return print_roll(&options, &roll, belenios);
+    return print_roll(&options, &roll);
 }
 
 /* --- quorum ------------------------------------------------------------------------------- */
