@@ -227,10 +227,17 @@ bool confirm_close(struct session *session, json_t *args)
     if (session_request(session, "days.close", trial, &result) != EXIT_OK ||
         day_print_review(options, result) != EXIT_OK)
         return false;
+    const json_t *voters = json_object_get(json_object_get(result, "voter_list"), "voters");
+    char lead[64] = "";
+
+    if (voters != NULL)
+        (void)snprintf(lead, sizeof lead, "%lld individual %s among ",
+                       json_count(voters, "individuals"),
+                       json_plural(voters, "individuals", "voter", "voters"));
     (void)snprintf(subject, sizeof subject,
-                   "%s has %lld %s. It has %s. "
+                   "%s has %s%lld %s. It has %s. "
                    "Closing makes the figures and the rates final.",
-                   date, json_count(result, "members"),
+                   date, lead, json_count(result, "members"),
                    json_plural(result, "members", "member", "members"),
                    json_text(day, "currency")[0] == '\0' ? "no dues"
                                                          : day_rates_text(day, rates));

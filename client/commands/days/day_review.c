@@ -1,13 +1,33 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day_review.c - Word the key "review" of a count date, with one line for each chapter. */
+/* day_review.c - Word the key "review" of a count date, and list the people in doubt. */
 #include "client/commands/days/day_review.h"
 #include "client/commands/days/day_classes.h"
 #include "client/commands/days/day_notes.h"
 #include "client/output/json.h"
+#include "client/output/print.h"
 #include "client/output/table.h"
+#include "client/session/list.h"
 #include "proto/base/text_add.h"
 
 #define WHY_SIZE 512
+
+/* The key of each number in a row, its label, and what it means. */
+static const struct {
+    const char *key, *label, *advice;
+} doubts[] = { { "past_grace", "expired",
+                 "counted after the grace period. The chapter enters the renewals, and runs "
+                 "members lapse --confirm." },
+               { "undated", "no end date",
+                 "counted as paid up. The chapter finds them with members list --undated." },
+               { "twice", "maybe twice",
+                 "another record of the person is counted too. Merge, transfer or remove one, "
+                 "or accept both with members dupes keep." },
+               { "similar", "like a member",
+                 "an applicant has a member's name or e-mail address, and may count twice. The "
+                 "chapter answers the question in import review." },
+               { "no_home", "no home",
+                 "active at HQ but not at the chapter, so billed nowhere. Ask the chapter why, "
+                 "and then change the status or applies_to at HQ." } };
 
 static const char *why_of(const json_t *row, char out[WHY_SIZE])
 {
@@ -32,9 +52,6 @@ static const char *why_of(const json_t *row, char out[WHY_SIZE])
                                               { "signed-two", "signed two counts" },
                                               { "counted-early", "clock before the date" },
                                               { "counted-late", "counted late" } };
-    static const char *const counts[][2] = { { "expired", "expired" },
-                                             { "undated", "no end date" },
-                                             { "twice", "maybe twice" } };
     const json_t *list = json_object_get(row, "reasons");
 
     out[0] = '\0';
@@ -48,10 +65,31 @@ static const char *why_of(const json_t *row, char out[WHY_SIZE])
         text_add(out, WHY_SIZE, ", %s%.10s", read[0] != '\0' ? "list last read " : reason,
                  read);
     }
-    for (size_t i = 0; i < COUNT_OF(counts); i++)
-        if (json_count(row, counts[i][0]) != 0)
-            text_add(out, WHY_SIZE, ", %s: %lld", counts[i][1], json_count(row, counts[i][0]));
+    for (size_t i = 0; i < COUNT_OF(doubts); i++)
+        if (json_count(row, doubts[i].key) != 0)
+            text_add(out, WHY_SIZE, ", %s: %lld", doubts[i].label,
+                     json_count(row, doubts[i].key));
     return out + strspn(out, ", ");
+}
+
+static bool any_row_has(const json_t *rows, const char *key)
+{
+    JSON_FOR_EACH (row, rows)
+        if (json_count(row, key) != 0)
+            return true;
+    return false;
+}
+
+static void print_advice(const json_t *day)
+{
+    const json_t *rows = json_object_get(day, "review");
+
+    for (size_t i = 0; i < COUNT_OF(doubts); i++)
+        if (any_row_has(rows, doubts[i].key))
+            print_line("%s: %s", doubts[i].label, doubts[i].advice);
+    if (any_row_has(rows, "named"))
+        print_line("To see who they are: chapterctl days show %s --names",
+                   json_text(day, "date"));
 }
 
 enum exit_code day_print_review(const struct options *options, const json_t *day)
@@ -80,7 +118,7 @@ enum exit_code day_print_review(const struct options *options, const json_t *day
         if (json_is_integer(json_object_get(row, "amount")))
             table_cell(table, "amount",
                        money_format(json_count(row, "amount"), currency, amount));
-        if (json_text(row, "ask")[0] == '\0')
+        if (json_text(row, "ask")[0] == '\0' && strcmp(json_text(row, "chapter"), "hq") != 0)
             table_cell(table, "ask", "its secretary");
     }
     if (options->form == OUTPUT_TEXT && json_array_size(rows) != 0) {
@@ -88,7 +126,45 @@ enum exit_code day_print_review(const struct options *options, const json_t *day
         code = table_print(table);
         JSON_FOR_EACH (chapter, chapters)
             day_print_class_difference(day, chapter);
+        print_advice(day);
     }
     day_note_alarms(options, day);
     return code;
+}
+
+enum exit_code day_print_doubted(struct session *session, const char *date)
+{
+    static const struct table_column columns[] = {
+        { "CHAPTER", "chapter", NULL, 0, 0 },
+        { "WHY", "doubt", NULL, 0, 0 },
+        { "NAME", "name", NULL, COLUMN_SHRINKS, 0 },
+        { "EMAIL", "email", NULL, COLUMN_SHRINKS, 2 },
+        { "TODAY", "status", "the record's status now, or nothing if it has been removed", 0,
+          3 },
+        { "ALSO IN", "also_in", NULL, COLUMN_IF_USED, 0 },
+        { "ID", "id", NULL, 0, 1 }
+    };
+    const struct options *options = session_options(session);
+    json_auto_t *args = json_pack("{sssb}", "date", date, "doubts", true);
+    CLEANUP(pages_done) struct pages pages = pages_of(session, "roll.list", args);
+    CLEANUP(list_done)
+    struct list people = { .session = session, .sort = { "chapter", "doubt" } };
+
+    while (pages_next(&pages)) {
+        json_t *members = json_object_get(pages.reply, "members");
+
+        JSON_FOR_EACH (person, members) {
+            json_auto_t *row = json_deep_copy(person);
+
+            for (size_t i = 0; i < COUNT_OF(doubts) && options->form == OUTPUT_TEXT; i++)
+                if (strcmp(json_text(person, "doubt"), doubts[i].key) == 0)
+                    json_set_text(row, "doubt", doubts[i].label);
+            list_add(&people, row);
+        }
+    }
+    if (pages.code != EXIT_OK)
+        return pages.code;
+    if (people.count == 0)
+        report_notice(options, "HQ can name nobody who is in doubt on %s.", date);
+    return list_print(&people, options, columns, COUNT_OF(columns));
 }

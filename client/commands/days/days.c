@@ -326,16 +326,17 @@ static enum exit_code run_days_list(struct session *session, struct arguments ar
         options, columns, COUNT_OF(columns) - (options->form == OUTPUT_CSV && !linked), shown);
 }
 
-COMMAND(days_show, "days", "show", "DATE [--by region]",
+COMMAND(days_show, "days", "show", "DATE [--by region] [--names]",
         "show each chapter's figures for a count date", COMMAND_READS, WORDS(1, 1),
         "Also lists the chapters whose figures are missing or need a look.\n"
         "\n"
         "  --by region  show only the subtotal of each region\n"
+        "  --names      list only the people in doubt (HQ)\n"
         "  -v           explain the columns and show more of them\n"
         "\n"
         "Example:\n"
         "  chapterctl days show 2027-07-01\n",
-        RULES({ "--by", "by", ARGUMENT_TEXT }));
+        RULES({ "--by", "by", ARGUMENT_TEXT }, { "--names", "names", ARGUMENT_FLAG }));
 
 static enum exit_code run_days_show(struct session *session, struct arguments arguments)
 {
@@ -345,6 +346,8 @@ static enum exit_code run_days_show(struct session *session, struct arguments ar
     if (!regions_take_by(options, arguments.args, false, &by_region) ||
         !arguments_date(options, arguments.words[0], arguments.args))
         return EXIT_USAGE;
+    if (json_flag(arguments.args, "names"))
+        return day_print_doubted(session, arguments.words[0]);
     (void)json_object_set_new(arguments.args, "deep", json_boolean(options->verbose));
     return ask(session, "days.show", arguments.args, by_region ? BY_REGION : BY_CHAPTER);
 }
