@@ -75,6 +75,7 @@
     X("offices.remove", "id", true)                                                            \
     X("review.answer", "id answer", true)                                                      \
     X("review.list", "cursor", false)                                                          \
+    X("roll.list", "date doubts chapter cursor", false)                                        \
     X("source.answer", "fields", true)                                                         \
     X("source.report", "", true) /* only for those who may answer it */                        \
     X("status", "chapter", false)                                                              \

@@ -13,6 +13,8 @@
 #include "client/session/json_mp.h"
 #include "proto/members/roll.h"
 
+#define CODE_COLUMN 5 /* in the list of all voters: the code of the chapter that has the roll */
+
 static void answer(const struct reply *reply, enum exit_code code, json_t *result,
                    struct http_answer *out)
 {
@@ -62,15 +64,17 @@ void endpoint_roll_summary(const struct visitor *visitor, struct reply *reply, j
     answer(reply, code != EXIT_OK ? code : roll.code, result, out);
 }
 
-/* {date, kinds?, all?, titles: [texts], types: {kind: text}} -> the rows of `roll export` as a
- * workbook, with titles and kinds in the reader's words */
+/* {date, kinds?, all?, titles: [texts], types: {kind: text}, names?: {code: text}} -> the rows
+ * of `roll export` as a workbook, with titles, kinds and homes in the reader's words */
 void endpoint_roll_export(const struct visitor *visitor, struct reply *reply, json_t *args,
                           struct http_answer *out)
 {
     CLEANUP(roll_done) struct roll roll = { .figures = NULL };
     const enum exit_code code = roll_read(reply->session, json_text(args, "date"), args, &roll);
     const json_t *types = json_object_get(args, "types");
-    json_auto_t *sheet = json_pack("{s[O?]}", "rows", json_object_get(args, "titles"));
+    const json_t *names = json_object_get(args, "names");
+    json_auto_t *sheet =
+        json_pack("{s[O?]si}", "rows", json_object_get(args, "titles"), "hidden", CODE_COLUMN);
 
     if (code != EXIT_OK) {
         reply_failed(reply, code, NULL, out);
@@ -82,10 +86,10 @@ void endpoint_roll_export(const struct visitor *visitor, struct reply *reply, js
                                 ? json_integer((json_int_t)voter.same_mailbox_as)
                                 : json_null();
         json_t *row = json_pack(
-            "[IO?O?O?O?O*O*]", json_count(member, "number"), json_object_get(member, "id"),
+            "[IO?O?O?O?O*O*O*]", json_count(member, "number"), json_object_get(member, "id"),
             json_object_get(types, json_text(member, "kind")), json_object_get(member, "name"),
             json_object_get(member, "email"), json_object_get(member, "chapter"),
-            roll.all ? same : NULL);
+            roll.all ? same : NULL, json_object_get(names, json_text(member, "home")));
 
         if (json_array_append_new(json_object_get(sheet, "rows"), row) != 0) {
             reply_error(out, 500, "out of memory", "");

@@ -67,7 +67,7 @@ static enum status add_row(struct workbook *workbook, const json_t *row, size_t 
     return workbook_add_cells(workbook, cells);
 }
 
-static enum status write_rows(int fd, const json_t *rows)
+static enum status write_rows(int fd, const json_t *rows, const json_t *hidden)
 {
     const size_t width = json_array_size(json_array_get(rows, 0));
     struct workbook *workbook = NULL;
@@ -78,6 +78,8 @@ static enum status write_rows(int fd, const json_t *rows)
         return INVALID;
     if ((status = workbook_open(fd, "Sheet1", width, &workbook)) != OK)
         return status;
+    if (json_is_integer(hidden) && (uint64_t)json_integer_value(hidden) < width)
+        workbook_hide_column(workbook, (size_t)json_integer_value(hidden));
     if ((cells = calloc(width, sizeof *cells)) == NULL)
         status = NO_MEMORY;
     for (size_t i = 0; status == OK && i < json_array_size(rows); i++)
@@ -113,7 +115,7 @@ static enum status answer_file(int fd, struct http_answer *out)
     return OK;
 }
 
-/* {rows: arrays of cells, the titles first} -> the workbook */
+/* {rows: arrays of cells, the titles first, hidden?: the index of a column} -> the workbook */
 void endpoint_spreadsheet(const struct visitor *visitor, struct reply *reply, json_t *args,
                           struct http_answer *out)
 {
@@ -123,7 +125,8 @@ void endpoint_spreadsheet(const struct visitor *visitor, struct reply *reply, js
     (void)visitor;
     (void)reply;
     if (status == OK) {
-        if ((status = write_rows(fd, json_object_get(args, "rows"))) == OK)
+        if ((status = write_rows(fd, json_object_get(args, "rows"),
+                                 json_object_get(args, "hidden"))) == OK)
             status = answer_file(fd, out);
         (void)close(fd);
     }

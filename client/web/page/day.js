@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day.js - Show one count date: its warnings, its election, its dues and each chapter's count. */
+import { sumOf } from "./chapters.js";
 import { drawClasses } from "./day_classes.js";
 import { closeDay, editDay, editPayment, withdrawDay } from "./day_dialogs.js";
 import { drawNotes, note, noteClosedTwice, notesOfRates, notesOfVoters, noteWithoutClasses } from "./day_notes.js";
@@ -8,7 +9,7 @@ import { countColumns, describeRates, isMonthly, markDay, purposeOf, titleOfDays
 import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { askDues, askDuesOf, drawAllDues, drawDuesCard } from "./dues.js";
-import { drawElection, hasRoll } from "./election.js";
+import { drawElection, hasRoll, titleOfVoters } from "./election.js";
 import { drawElectionSteps } from "./election_steps.js";
 import { _, date, number, time } from "./language.js";
 import { follow } from "./live.js";
@@ -47,8 +48,17 @@ function explainCount(day, row) {
         : _("It could not be compared with the member list."));
 }
 
+/* Show each person at their home, in place of the memberships. */
+const byHome = (row) => ({ ...row, individuals: 0, organizations: 0, affiliates: 0, ...row.members_by_kind,
+                           memberships: row.members });
+
 function drawCounts(day, nameOf) {
-    const counted = day.chapters.filter((row) => row.counted_by);
+    const votersIn = (code) =>
+        day.voter_list?.chapters.find((row) => row.chapter === code)?.voters_by_home.individuals;
+    const counted = day.chapters.filter((row) => row.counted_by)
+        .map((row) => ({ ...byHome(row), voters: votersIn(row.chapter) }));
+    const total = { ...byHome(day), members_expired: sumOf(counted, "members_expired"),
+                    voters: day.voter_list?.voters.individuals };
     const lacks = (row) => day.missing.includes(row.chapter);
     /* A count that is not used is not part of the total, so its figures are left out. */
     const absent = day.missing.filter((code) => !counted.some((row) => row.chapter === code)).map((chapter) => {
@@ -64,11 +74,10 @@ function drawCounts(day, nameOf) {
 
     return el("section", { class: "counts" }, el("h2", {}, _("Members by chapter")),
         table(`${_("Members by chapter")} ${day.date}`, [
-            [_("Chapter"), nameCell], regionColumn(day.chapters), [_("Status"), drawState], ...countColumns(day),
-            day.linked > 0 && figureColumn(_("Members"), "members"),
-            day.for === "election" && [_("Voters of all types"), ({ voters }) => voters &&
-                number(voters.individuals + voters.organizations + voters.affiliates), "figure"],
-        ], [...absent, ...counted].sort((a, b) => lacks(b) - lacks(a) || hqLast(a, b)), { total: day }),
+            [_("Chapter"), nameCell], regionColumn(day.chapters), [_("Status"), drawState], ...countColumns(total),
+            figureColumn(_("Overdue"), "members_expired"),
+            day.voter_list && figureColumn(titleOfVoters(day.voter_list), "voters"),
+        ], [...absent, ...counted].sort((a, b) => lacks(b) - lacks(a) || hqLast(a, b)), { total }),
         day.closed && absent.length > 0 &&
             el("p", { class: "hint" }, _("The total also includes the counts that are missing here.")));
 }
@@ -121,6 +130,8 @@ function drawTools(day, page, nameOf, redraw) {
             }, "danger")];
 }
 
+const votersOf = ({ voter_list: list }) => list ? [[titleOfVoters(list), list.voters.individuals]] : [];
+
 async function drawSummary(day, page, nameOf, redraw) {
     return [
         heading(date(day.date), drawTools(day, page, nameOf, redraw)),
@@ -129,12 +140,19 @@ async function drawSummary(day, page, nameOf, redraw) {
               day.currency && el("p", { class: "detail" }, await describeRates(day)),
               !day.opened && el("p", { class: "detail" },
                                 _("Every chapter will count its active members at 00:00 UTC on this date."))),
-           day.opened && figures([_("Members in the federation"), day.members],
-                                 [_("Of these, overdue"), day.members_expired || null])),
+           day.opened && figures(...votersOf(day), [_("Members in the federation"), day.members])),
         drawNotes(noteClosedTwice(day), day.for === "election" && notesOfVoters(day),
                   !day.opened && noteWithoutClasses(day.without_classes, nameOf, false), await notesOfRates(day),
                   page.isHq && day.large_rates && note(_("A chapter with an older version of chapterd cannot"
                     + " show rates this large. It is counted as usual, and sees its dues after an upgrade.")))];
+}
+
+/* Only headquarters can count the federation's voters with each person once. */
+async function askDay(when, page) {
+    const { days } = await ask("days.list");
+    const isElection = days.some((day) => day.date === when && day.for === "election");
+
+    return ask("days.show", { date: when, deep: page.isHq && isElection });
 }
 
 export async function showDay(main, page, when) {
@@ -145,20 +163,21 @@ export async function showDay(main, page, when) {
 
     const redraw = async () => {
         const turn = ++newest;
-        const day = await ask("days.show", { date: when });
+        const day = await askDay(when, page);
         const above = await drawSummary(day, page, nameOf, redraw);
         const dues = day.currency && await drawDues(day, page).catch(trouble);
-        const review = await drawReview({ ...day, review: day.review?.filter((row) => page.isHq || row.chapter === page.chapter) },
-                                        nameOf, page.isHq);
-        const mustReview = page.isHq && !day.closed;
+        const rows = day.review?.filter((row) => page.isHq || (row.chapter === page.chapter && !day.closed));
+        const review = await drawReview({ ...day, review: rows }, nameOf, page.isHq);
         const state = day.for === "election" ? `${day.opened} ${day.closed} ${hasRoll(day, page)} ${day.missing.length > 0}` : "";
 
         if (turn !== newest) {
             return;
         }
-        update(summary, above, mustReview && review);
-        update(tables, dues, !mustReview && review, day.opened && [
-            drawCounts(day, nameOf), el("div", { class: "two-tables" }, drawClasses(day), drawDayRegions(day), drawGroups(day))]);
+        update(summary, above, !day.closed && review);
+        update(tables, dues, day.opened && [
+            drawCounts(day, nameOf),
+            el("div", { class: "two-tables" }, drawClasses(day), drawDayRegions(day), drawGroups(day)),
+            day.closed && review]);
         /* The election has fields, so it is drawn again only when its parts change. */
         if (state !== electionState) {
             electionState = state;

@@ -7,6 +7,7 @@ import { describeRates, isMonthly, purposeOf, purposes, types } from "./day_term
 import { openDialog } from "./dialog.js";
 import { el, fill, fillText, replace } from "./dom.js";
 import { askDues } from "./dues.js";
+import { titleOfVoters } from "./election.js";
 import { field, FieldError } from "./forms.js";
 import { _, date, number } from "./language.js";
 import { trouble } from "./message.js";
@@ -100,11 +101,14 @@ async function drawTotals(when, replaced, nameOf) {
     const without = replaced.map((row) => row.chapter);
     const day = await ask("days.close", { date: when, without, dry_run: true });
     const dues = day.currency && await askDues(day, undefined, without);
+    const list = day.voter_list;
+    const line = (text, values) => [el("strong", {}, fill(text, values)), el("br", {})];
 
     return [el("p", { role: "status" },
-        el("strong", {}, fill(_("Members: {count}"), { count: number(day.members) })), el("br", {}),
-        dues && [el("strong", {}, fill(_("Total dues: {amount}"), { amount: dues.money.format(dues.total) })), el("br", {})],
-        await describeRates(day)), await drawReview(day, nameOf, true)];
+        list && line(_("{title}: {count}"), { title: titleOfVoters(list), count: number(list.voters.individuals) }),
+        line(_("Members: {count}"), { count: number(day.members) }),
+        dues && line(_("Total dues: {amount}"), { amount: dues.money.format(dues.total) }),
+        (dues || !list) && await describeRates(day)), await drawReview(day, nameOf, true)];
 }
 
 export async function closeDay(when, nameOf) {
@@ -131,7 +135,9 @@ export async function closeDay(when, nameOf) {
         title: fillText(_("Close the count date {date}?"), { date: date(when) }), confirm: _("Close permanently"),
         run,
         content: [
-            el("p", {}, _("Closing makes these figures and rates final. It cannot be undone.")), totals,
+            el("p", {}, day.for === "election" && !day.currency
+                ? _("Closing makes the voters and these figures final. It cannot be undone.")
+                : _("Closing makes these figures and rates final. It cannot be undone.")), totals,
             day.missing.length > 0 && el("p", {}, _("Where a valid count is missing, headquarters uses its own, from the" +
                 " last changes that it received."), " ", day.for === "election" &&
                 _("Those voters are on the list of all voters, but cannot get proofs.")),

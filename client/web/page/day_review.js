@@ -3,6 +3,7 @@
 import { drawProblems, problemsOf } from "./alarms.js";
 import { moneyOf } from "./amounts.js";
 import { notesOfDifferences } from "./day_classes.js";
+import { sayDoubts } from "./day_doubts.js";
 import { drawNotes } from "./day_notes.js";
 import { el, fillText } from "./dom.js";
 import { _, date, number } from "./language.js";
@@ -25,7 +26,7 @@ const reasons = {
     "stale-list": _("Its scheduled import was not up to date."),
     "restored": _("It counted right after a restore, so some classes or chapters may be outdated."),
     "open-question": _("Its list had an open question about who counts."),
-    "no-classes": _("Its count has no classes."),
+    "no-classes": _("Its version of chapterd is too old to count by class."),
     "classes-differ": _("Headquarters counted differently, from the changes that it had received."),
     "signed-two": _("It signed two different counts. The first is used."),
     "counted-early": _("By its clock, the date had not begun."),
@@ -37,23 +38,31 @@ const sayWhy = (row) => [
     row.list_read && fillText(_("List last read: {when}"), { when: date(row.list_read.slice(0, 10)) }),
 ].filter(Boolean).join(" ");
 
+/* Each number of people leads to their names, if this node has them. */
+function drawProblem(day, row) {
+    const href = `#/day/${day.date}/doubts/${row.chapter}`;
+
+    return [sayWhy(row), ...sayDoubts(row).map((text) => row.named > 0 ? el("a", { href }, text) : text)]
+        .filter(Boolean).map((line) => el("div", {}, line));
+}
+
+/* Draw the table.  Nobody can change a closed date, so its table is folded. */
 export async function drawReview(day, nameOf, isHq) {
     const rows = day.review ?? [];
     const terms = isHq && rows.length > 0 ? await askSeats(undefined, { deep: true }) : [];
-    const contact = (row) => drawContact(contactOf(terms, row.chapter));
+    const contact = (row) => row.chapter !== "hq" && drawContact(contactOf(terms, row.chapter));
     const money = day.currency && await moneyOf(day.currency);
-    const count = (title, key) => [title, (row) => row[key] > 0 && number(row[key]), "figure"];
+    const title = day.closed ? _("In doubt when the date was closed") : _("Chapters that need a look");
+    const drawn = rows.length > 0 && table(`${title} ${day.date}`, [
+        [_("Chapter"), (row) => el("bdi", {}, nameOf(row.chapter))],
+        [_("Problem"), (row) => drawProblem(day, row)],
+        figureColumn(_("Members in doubt"), "members"),
+        money && [_("Dues in doubt"), ({ amount }) => amount !== null && money.format(amount), "figure",
+                  ({ amount }) => amount && money.raw(amount)],
+        [_("Whom to ask"), (row) => contact(row) || (row.chapter !== "hq" && row.ask && el("bdi", {}, row.ask))],
+    ], rows);
 
-    return [rows.length > 0 && el("section", { class: "day-review" },
-        el("h2", {}, _("Chapters that need a look")),
-        table(`${_("Chapters that need a look")} ${day.date}`, [
-            [_("Chapter"), (row) => el("bdi", {}, nameOf(row.chapter))],
-            [_("Problem"), sayWhy],
-            count(_("Overdue"), "expired"), count(_("No end date"), "undated"), count(_("May count twice"), "twice"),
-            figureColumn(_("Members in doubt"), "members"),
-            money && [_("Dues in doubt"), ({ amount }) => amount !== null && money.format(amount), "figure",
-                      ({ amount }) => amount && money.raw(amount)],
-            ("ask" in rows[0] || rows.some(contact)) &&
-            [_("Whom to ask"), (row) => contact(row) ?? el("bdi", {}, row.ask ?? _("Secretary"))],
-        ], rows)), drawNotes(notesOfDifferences(day, nameOf)), drawProblems(problemsOf(day.alarms ?? []))];
+    return [drawn && (day.closed ? el("details", { class: "day-review screen-only" }, el("summary", {}, title), drawn)
+                          : el("section", { class: "day-review" }, el("h2", {}, title), drawn)),
+            drawNotes(notesOfDifferences(day, nameOf)), drawProblems(problemsOf(day.alarms ?? []))];
 }

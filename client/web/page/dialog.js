@@ -26,7 +26,8 @@ export function openDialog({ title, content, confirm, danger = false, run = (val
             dialog.showModal();
         }
     };
-    const body = el("form", { onsubmit }, el("h2", { id: "dialog-title" }, title), content, problems,
+    const heading = el("h2", { id: "dialog-title" }, title);
+    const body = el("form", { onsubmit }, heading, content, problems,
         el("div", { class: "tools" }, cancel,
            confirm && el("button", { class: danger ? "main danger" : "main" }, confirm)));
     const dialog = el("dialog", { "aria-labelledby": "dialog-title",
@@ -36,6 +37,12 @@ export function openDialog({ title, content, confirm, danger = false, run = (val
     departures.addEventListener("leave", () => running || dialog.close(), { signal: closed.signal });
     document.body.append(dialog);
     dialog.showModal();
+    /* The browser scrolls to the first control, which can be far below what must be read first. */
+    if (dialog.scrollTop > 0) {
+        heading.tabIndex = -1;
+        heading.focus();
+        dialog.scrollTop = 0;
+    }
     return new Promise((resolve) => dialog.addEventListener("close", () => {
         if (!running) {
             closed.abort();

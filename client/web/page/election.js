@@ -41,6 +41,10 @@ const hasLinked = (day, page) => day.chapters.some((row) => row.chapter === page
 
 const sayLinkedVote = _("Members who joined through headquarters are on its roll instead.");
 
+/* Name the number of individuals in the list of all voters.  Other types vote only by choice. */
+export const titleOfVoters = ({ voters }) =>
+    voters.organizations + voters.affiliates > 0 ? _("Individual voters") : _("Voters");
+
 function quorumPart({ day, nameOf, voting }) {
     const result = el("div", { role: "status" });
     const share = field("share", _("Quorum in your bylaws"),
@@ -58,7 +62,8 @@ function quorumPart({ day, nameOf, voting }) {
                 markField(input, _("Enter a share above 0% and at most 100%."));
             }
         }
-        return [figures([_("Voters in the federation"), (all.listed ?? all).voters], [_("Quorum"), (wanted.listed ?? wanted).quorum]),
+        return [figures([_("Voters in the federation"), (all.listed ?? all).voters],
+                        [_("Quorum"), (wanted.listed ?? wanted).quorum]),
                 el("p", { class: "hint" }, all.listed ? _("The quorum is rounded up. Each person counts once.")
                     : _("The quorum is rounded up. A person who joined two chapters directly is counted twice.")),
                 drawNotes(noteChapters(_("{names}: included in these figures, but without a voter roll. These"
@@ -115,11 +120,15 @@ function lookUpPart({ day, page, voting }) {
 /* Say how the list of all voters differs from the numbers that the chapters signed. */
 function notesOfList({ chapters }, nameOf) {
     const values = (row) => ({ name: nameOf(row.chapter), signed: number(row.signed), found: number(row.found) });
-    const [signed, repeated, erased] = ["signed", "repeated", "erased"].map((key) => sumOf(chapters, key));
+    const [repeated, erased] = ["repeated", "erased"].map((key) => sumOf(chapters, key));
 
     return [
-        repeated + erased > 0 && note(_("Signed voters of all types: {signed}. Repeated entries left out: {repeated}." +
-            " Erased since: {erased}."), { signed: number(signed), repeated: number(repeated), erased: number(erased) }),
+        repeated > 0 && note(n_("{count} person was counted twice, and is listed once.",
+                                "{count} people were counted twice, and are listed once.", repeated),
+                             { count: number(repeated) }),
+        erased > 0 && note(n_("{count} voter has been erased since the count, and is not listed.",
+                              "{count} voters have been erased since the count, and are not listed.", erased),
+                           { count: number(erased) }),
         ...chapters.filter((row) => row.found !== row.signed || row.withholds || row.uncertain > 0).map((row) => note(row.withholds
             ? _("{name} withholds names or end dates, so its voters ({signed}) are not in the file. Ask it for its roll.")
             : _("{name}: signed voters: {signed}, found at headquarters: {found}. Members changed before headquarters could" +
@@ -130,17 +139,18 @@ function rollPart({ day, page, nameOf, voting }) {
     const all = page.isHq || undefined;
     const result = el("div", {});
     const count = (text, value) => value > 0 && note(text, { count: number(value) });
-    const saveRoll = () => download("roll.export", {
+    const saveRoll = (roll) => download("roll.export", {
         date: day.date, kinds: voting(), all, types: kinds,
         titles: [_("Number on the roll"), _("ID"), _("Type"), _("Name"), _("E-mail"),
-                 ...all ? [_("Chapter"), _("Same e-mail as number")] : []],
+                 ...all ? [_("Chapter"), _("Same e-mail as number"), _("Home chapter")] : []],
+        names: Object.fromEntries(roll.voter_list?.chapters.map(({ chapter }) => [chapter, nameOf(chapter)]) ?? []),
     }, `${_("Voter roll")}${all ? "" : ` ${page.chapter}`} ${day.date}.xlsx`);
     const refresh = refresher(result, async () => {
         const roll = await ask("roll.summary", { date: day.date, kinds: voting(), all });
 
         return [
             el("div", { class: "apart" }, figures([all ? _("Voters") : _("Voters on this roll"), roll.voters]),
-               action(all ? _("Download all voters") : _("Download the roll"), saveRoll, all && "main")),
+               action(all ? _("Download all voters") : _("Download the roll"), () => saveRoll(roll), all && "main")),
             drawNotes(
                 all && notesOfList(roll.voter_list, nameOf),
                 count(n_("{count} voter was removed, erased or transferred since the count, and is listed only"
@@ -207,7 +217,7 @@ export async function drawElection(day, page, nameOf) {
     const boxes = types.map(({ kind }) => el("input", { type: "checkbox", value: kind, checked: kind === "individual" }));
     const voting = () => boxes.filter((box) => box.checked).map((box) => box.value);
     const election = { day, page, nameOf, voting };
-    const quorum = day.closed && quorumPart(election);
+    const quorum = page.isHq && day.closed && quorumPart(election);
     const own = [(page.isHq || hasRoll(day, page)) && rollPart(election), hasRoll(day, page) && lookUpPart(election)];
     const check = checkPart(election);
     const refresh = () => Promise.all([quorum, ...own, check].map((part) => part && part.refresh()));

@@ -5,7 +5,6 @@ import { hasRoll } from "./election.js";
 import { _, translatorInto } from "./language.js";
 import { drawLetter } from "./letter.js";
 import { drawCopyContacts } from "./seats.js";
-import { ask } from "./server.js";
 
 const stageOf = ({ opened, closed }) => closed ? "closed" : opened ? "open" : "declared";
 
@@ -49,7 +48,7 @@ const lettersIn = (_) => ({
     closed: [
         _("{federation} has counted the voters of {date}. Only your chapter has its voter roll, so please send it"
           + " to us."),
-        _("Open chapterd, click \"Dues\", and then click the election of {date}."),
+        _("Open chapterd, click \"Dues and elections\", and then click the election of {date}."),
         _("Under \"Who votes\", tick the types of member that have a vote under our bylaws."),
         _("Click \"Download the roll\". The file has names and addresses, so send it to us privately."),
     ],
@@ -64,7 +63,7 @@ async function writeLetter(code, day, federation) {
 }
 
 export async function drawElectionSteps(day, page, nameOf) {
-    const list = page.isHq && day.closed && (await ask("days.show", { date: day.date, deep: true })).voter_list;
+    const list = day.closed && day.voter_list;
     const asked = (list?.chapters ?? []).filter((row) => row.withholds).map((row) => row.chapter);
     const isGroup = day.groups?.some((row) => row.chapter === page.chapter);
     const isComplete = stageOf(day) === "open" && day.missing.length === 0;

@@ -27,6 +27,7 @@ export const routes = [
 
     [/^days$/, "days", "showDays", "days"],
     [/^day\/(\d{4}-\d\d-\d\d)$/, "day", "showDay", "days"],
+    [/^day\/(\d{4}-\d\d-\d\d)\/doubts\/([a-z0-9-]+)$/, "day_doubts", "showDoubts", "days"],
     [/^day\/(\d{4}-\d\d-\d\d)\/statements(?:\/([a-z0-9-]+))?$/, "statements", "showStatements", "days"],
     [/^day\/(\d{4}-\d\d-\d\d)\/certificate(\/detailed)?$/, "certificate", "showCertificate", "days"],
 
