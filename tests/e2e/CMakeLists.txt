@@ -7,7 +7,7 @@ set(slow_files merger churn claims crash hostile_peer idle long_line outside par
     api_generated container host model gate_model source_fetch hq_keys_recovery catch_up
     applications_many first_number
     dissolve_aftermath pg_chapters pg_classes same_answer silence size trouble unreachable upgrade
-    web_actions web_applications web_classes web_days web_download web_federation web_frame
+    web_actions web_applications web_classes web_days web_doubts web_download web_federation web_frame
     web_import web_member web_merge web_new_year web_problems web_proxy web_settings web_signin
     web_source web_table web_calm one_restore)
 
@@ -22,6 +22,7 @@ set(quick_days test_a_day_with_dues test_a_roll)
 set(quick_demo test_short_form test_a_daemon_is_killed)
 set(quick_dissolve test_a_closure_purges_every_node)
 set(quick_doctor test_rights_of_files test_a_port_that_is_closed test_from_outside)
+set(quick_doubts test_a_healthy_federation_has_no_row test_each_fault_gives_one_row)
 set(quick_dues test_withdrawing test_changing_rates test_expired_members_are_reported
     test_voters_and_quorum test_money)
 set(quick_epoch test_a_lost_disk test_backup_and_restore test_an_old_copy_is_healed)

@@ -6,7 +6,7 @@ import os
 from applying import approve, becomes, linked, sign_up
 from dated import Dated
 from days_test import bytes_of, column, equal, fill, refused
-from dues_classes_test import DAY, EXPIRED, LATER, roll
+from dues_classes_test import DAY, EXPIRED, roll
 from dues_test import has
 from federation import MENDED, check, main
 from hq_restore_test import recover, restore
@@ -164,7 +164,7 @@ def test_shares_follow_hq():
         becomes(hq, twice, answers="fr:active de:active")
         day = hq.json("days", "close", DAY, "--without", "fr")
         equal(day["twice_counted"], [{"chapter": "de", "id": twice}])
-        equal({row["chapter"]: row["twice"] for row in day["review"]}, {"de": 1, "fr": 0, "hq": 1})
+        equal({row["chapter"]: row["twice"] for row in day["review"]}, {"de": 1, "fr": 0})
         fr.start()
         f.hurry_until(lambda: fr.json("days", "show", DAY)["closed"], MENDED, "fr has the result")
         f.agree()
@@ -237,9 +237,8 @@ def test_an_unpaid_chapter_fee_hides_no_expired_member_of_hq():
         f.agree()
         f.pass_to(DAY)
         f.signed(DAY)
-        equal([(row["chapter"], row["expired"], row["members"], row["amount"])
-               for row in hq.json("days", "close", DAY)["review"]],
-              [("hq", 2, 2, 0), ("fr", 1, 1, 1000)])
+        day = hq.json("days", "close", DAY)
+        equal((column(day, "members_expired"), day["review"]), ({"hq": 2, "fr": 1}, []))
 
 
 def test_a_later_end_date_at_the_chapter():
@@ -260,7 +259,7 @@ def test_a_later_end_date_at_the_chapter():
         has(hq.ctl("dues", DAY)[1], "fr: the dues leave out 1 membership")
 
 
-def test_no_dues_are_in_doubt_without_a_home():
+def test_an_applicant_may_wait_for_a_while():
     with Dated() as f:
         hq, fr = f.hq, f.join("fr")
         hq.ctl("classes", "set", "student=vote")
@@ -275,7 +274,7 @@ def test_no_dues_are_in_doubt_without_a_home():
 
         equal(in_doubt(DAY), [])
         becomes(fr, approve(fr, ann), hq_link="home")
-        equal(in_doubt(LATER), [("hq", 2, 1000)])
+        equal(in_doubt("2031-07-25"), [("fr", 1, 1000)])  # Bea has waited for too long
 
 
 if __name__ == "__main__":
@@ -283,4 +282,4 @@ if __name__ == "__main__":
          test_shares_follow_hq, test_expired_members_of_two_chapters,
          test_a_later_end_date_at_the_chapter,
          test_an_unpaid_chapter_fee_hides_no_expired_member_of_hq,
-         test_only_voters_are_noted_as_expired, test_no_dues_are_in_doubt_without_a_home)
+         test_only_voters_are_noted_as_expired, test_an_applicant_may_wait_for_a_while)

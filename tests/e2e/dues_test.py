@@ -261,15 +261,16 @@ def test_hq_counts_large_chapters_in_several_turns():
 
 def test_voters_and_quorum():
     spellings = [["ann@example.org", "Ann@EXAMPLE.org", "ann@example.org\u00a0"],
-                 ["zo\u00e9@example.org", "ZOE\u0301@example.org"],
                  ["b@b\u00fccher.example", "b@xn--bcher-kva.example", "b@BU\u0308CHER.example."],
                  ["b@bucher.example"], ["ann+vote@example.org"], ["ann@-invalid-.example"]]
+    refused_by_belenios = ["zo\u00e9@example.org", "ZOE\u0301@example.org", "o'neil@example.org",
+                           "ann@localhost", "ann@example.o", "ann@example.c0m", "ann@exa_mple.org"]
     with Dated() as f:
         hq = f.hq
         f.join("fr")
-        for email in sum(spellings, []):
+        for email in sum(spellings, refused_by_belenios):
             fill(hq, 1, email=email)
-        fill(hq, 36)
+        fill(hq, 31)
         gone = fill(hq, 1, email="gone@example.org") + fill(hq, 1, kind="affiliate")
         fill(hq, 1, kind="organization", email="club@example.org")
         hq.ctl("days", "declare", VOTE, "--for", "election")
@@ -296,15 +297,18 @@ def test_voters_and_quorum():
         equal(len(out.splitlines()), len(spellings))
         for group in spellings:
             equal(sum(line in group for line in out.splitlines()), 1)
-        has(err, "leaves out 1 organization", "counts 48 voters", "has 6 addresses",
-            "1 voter has been removed", "36 voters have no usable", "5 voters have the same")
+        check(out.isascii(), out)
+        has(err, "leaves out 1 organization", "counts 48 voters", "has 5 addresses",
+            "1 voter has been removed", "31 voters have no usable", "4 voters have the same",
+            "7 voters have an e-mail address that Belenios refuses")
         reasons = [member.get("left_out") for member in hq.json(*export)]
         equal([reasons.count(x) for x in (None, "kind", "removed", "no-address", "shared-mailbox")],
-              [6, 1, 2, 36, 5])
+              [5, 1, 2, 38, 4])
         equal(hq.ctl(*export, "--kind", "organization"), (0, "club@example.org\n", ""))
         _, out, err = hq.ctl("roll", "export", VOTE)
         equal(len(out.splitlines()), 1 + 50)
-        has(err, "includes 1 organization")
+        has(err, "includes 1 organization", "5 voters have the same")
+        check("Belenios" not in err, err)
 
 
 def test_money():

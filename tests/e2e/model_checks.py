@@ -195,6 +195,24 @@ def compare_total(w):
           surfaces.differing(surfaces.today(w.f.hq, w.api(HQ)), len(members)), {})
 
 
+def compare_rows(w):
+    """An online office's row is right, whatever an offline chapter last said.  A chapter knows
+    HQ's row only as the rest."""
+    places = [w.model.homes(m.person) if m.office == HQ else [m.office]
+              for m in w.model.count(w.classes)]
+    for reader in w.online():
+        found = {row["key"]: row["members"]
+                 for row in w.f.nodes[reader].ask("counts", by="chapter")["rows"]}
+        for code in w.online():
+            if code == HQ and reader != HQ and not w.all_online():
+                continue
+            least, most = places.count([code]), sum(code in homes for homes in places)
+            if not least <= found.get(code, 0) <= most:
+                raise Difference("row of %s at %s: %d, but the model has %d to %d" % (
+                    code, reader, found.get(code, 0), least, most), [])
+    w.seen["rows while a chapter is offline"] += not w.all_online()
+
+
 def compare_membership_checks(w, person):
     for code in HQ, w.random.choice(w.chapters()):
         equal("membership check of %s at %s" % (person.name, code),
@@ -246,6 +264,13 @@ def compare_all_voters(w, count, terms):
     wrong = sorted((kept - {*names}) | ({*names} - {m.person.name for m in voters})
                    | {name for name in names if names.count(name) > 1})
     equal("people wrongly on or off the list of all voters for %s" % count.date, wrong, [], wrong)
+    homes = collections.defaultdict(set)
+    for m in voters:
+        homes[m.person.name].add(terms.payer(m) or next(iter(m.payers), HQ))
+    for row in reply["members"]:
+        if "name" in row:
+            equal("home of the voter %s for %s" % (row["name"], count.date),
+                  {row["home"]} - homes[row["name"]], set(), [row["name"]])
     for row in reply["voter_list"]["chapters"]:
         equal("voters of %(chapter)s found at HQ" % row, row["found"],
               sum(m.office == row["chapter"] for m in voters))

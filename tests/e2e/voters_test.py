@@ -90,15 +90,14 @@ def test_review_and_list():
               {"de": 1, "fr": 1, "hq": 0, "lu": 0})
         f.hurry_until(lambda: "lu" in hq.ask("counts")["stale_chapters"], 300, "lu is stale")
         says(hq, ["counts", "--by", "chapter"], "lu Chapter lu 1 1 0 0 1 yes")
-        wanted = {"lu": (["silent", "no-classes"], 0, 0, 0, 1, 1000), "de": ([], 1, 0, 1, 2, 2000),
-                  "fr": ([], 2, 1, 1, 4, 3400), "hq": (["no-classes"], 0, 0, 0, 2, 2000)}
+        wanted = {"lu": (["silent"], 0, 0, 0, 1, 1000), "fr": ([], 2, 1, 1, 2, 2000)}
         trial = hq.json("days", "close", DAY, "--dry-run")
         equal((review(trial), trial["closed"]), (wanted, False))
-        equal(list(review(trial)), ["lu", "fr", "de", "hq"])
+        equal(list(review(trial)), ["lu", "fr"])
         check("Odile" not in json.dumps(hq.json("days", "show", DAY)), "days show names nobody")
         for option in "--dry-run", "--without=lu":
             says(hq, ["days", "close", DAY, option], "13 members",
-                 "fr 4 34.00 expired: 2, no end date: 1, maybe twice: 1 Odile")
+                 "fr 2 20.00 no end date: 1, maybe twice: 1 Odile")
 
         equal(names(hq), "Ann Bob Era Go Ida Lea Life Mo")
         rows, err = voters(hq)
@@ -257,8 +256,7 @@ def test_only_what_differs_is_in_doubt():
         de.ctl("source", "run", check=False)
         f.hurry_until(lambda: hq.ask("counts").get("stale_lists"), MENDED, "HQ hears of it")
         day = hq.json("days", "close", DAY)
-        equal(review(day), {"fr": (["classes-differ"], 0, 0, 0, 1, 1000),
-                            "de": ([], 1, 0, 0, 1, 400)})
+        equal(review(day), {"fr": (["classes-differ"], 0, 0, 0, 1, 1000)})
         check("members" not in day["chapters"][0]["classes"][0], "these would not go by home")
 
 

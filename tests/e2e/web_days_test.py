@@ -94,8 +94,8 @@ def edit_and_close(f, browser):
     browser.sees(".declared tr", "chapter missing")
     browser.fits("days")
     browser.press("Jul 1, 2031")
-    browser.sees(".day-review tr", "Chapter fr\t\t20\t20")
-    browser.sees(".day-review tr", "Chapter lu\tIts count has not arrived")
+    browser.sees(".day-review tr", "20 memberships have ended, but are not marked as lapsed.")
+    browser.sees(".day-review tr", "Chapter lu\t\nIts count has not arrived")
     browser.press("Edit", ".heading button")
     equal(browser.sees("#field-individual").get_property("value"), "12.350")
     browser.type("#field-currency", "eur")
@@ -110,7 +110,7 @@ def edit_and_close(f, browser):
     equal(paper_text(browser).count("Provisional"), 2)
     browser.open("day/" + JULY)
     browser.press("Close this count date")
-    browser.sees("dialog .day-review tr", "has not arrived.\t\t1\t€12.50\tSecretary")
+    browser.sees("dialog .day-review tr", "has not arrived.\n\t1\t€12.50")
     browser.fits("day-close")
     browser.sees("dialog", "Members: 23\nTotal dues: €262.30")
     f.hq.ctl("days", "declare", JULY, "--currency", "EUR", "--rate", "individual=5")
@@ -233,7 +233,7 @@ def check_linked_members(f, fr, browser):
     browser.sees("dialog", "Members: 11\nTotal dues: €110.00")
     finish_dialog(browser, "Close permanently")
     browser.sees(".day-summary", "11")
-    browser.sees(".counts tfoot", "13\t11\t11")
+    browser.sees(".counts tfoot", "Total\t\t11\t6\t11")
     browser.fits("day-linked")
     browser.press("All statements")
     browser.sees(".statement .day-notes", "1 member is not billed here")
@@ -267,7 +267,7 @@ def check_share_notes(f, de, ann, browser):
     f.pass_to(when)
     f.signed(when, missing=["de"])
     browser.open("day/" + when)
-    browser.sees(".day-review th", "May count twice")
+    browser.sees(".day-review a", "1 person counts twice")
     f.hq.ctl("days", "close", when, "--without", "de")
     browser.press("All statements")
     browser.sees(".statement .day-notes", "0 in the records of headquarters, 1 in the chapter's")
@@ -335,6 +335,20 @@ def check_next_step(browser, day, step, request):
     check(request in letter and "2031" in letter and "{" not in letter, letter)
 
 
+def check_quorum(f, browser):
+    browser.type("#field-share", "3/2")
+    browser.sees("#field-share-error")
+    browser.type("#field-share", "12,5 %")
+    browser.sees(".quorum .figures", "Quorum\n38")
+    browser.type("#field-share", "2/3")
+    equal(f.hq.json("roll", "quorum", VOTE, "2/3")["quorum"], 203)
+    browser.sees(".quorum .figures", "304\nQuorum\n203")
+    browser.press("Organizations", ".election label")
+    browser.sees(".quorum .figures", "305\nQuorum\n204")
+    browser.press("Organizations", ".election label")
+    browser.sees(".quorum .figures", "304\nQuorum\n203")
+
+
 def check_next_steps(f):
     """One election is declared, one is open and one is closed."""
     f.hq.ctl("days", "declare", "2031-12-01", "--for", "election")
@@ -345,6 +359,7 @@ def check_next_steps(f):
         check(not browser.all("#letter"), "a reminder although no count is missing")
         browser.open("day/" + VOTE)
         browser.sees(".election-steps li", "Download all voters")
+        check_quorum(f, browser)
         _, workbook = browser.download(lambda: browser.press("Download all voters"))
         equal([[row[1], row[5]] for row in rows_of(workbook)[1:]],
               [[x["id"], x["chapter"]]
@@ -429,13 +444,6 @@ def test_election():
         with browser_of(fr) as browser:
             browser.open("day/" + VOTE)
             browser.sees(".election-steps", "If headquarters asks for your voters")
-            browser.type("#field-share", "3/2")
-            browser.sees("#field-share-error")
-            browser.type("#field-share", "12,5 %")
-            browser.sees(".quorum .figures", "Quorum\n38")
-            browser.type("#field-share", "2/3")
-            equal(f.hq.json("roll", "quorum", VOTE, "2/3")["quorum"], 203)
-            browser.sees(".quorum .figures", "304\nQuorum\n203")
             for warning in ("1 voter was removed", "299 voters have no", "1 voter has the same"):
                 browser.sees(".roll .day-notes", warning)
             _, workbook = browser.download(lambda: browser.press("Download the roll"))
@@ -450,7 +458,6 @@ def test_election():
             look_up(browser, "Acme", "Acme may not vote")
             browser.press("Organizations", ".election label")
             browser.sees(".proof .verdict", "Acme may vote")
-            browser.sees(".quorum .figures", "305\nQuorum\n204")
             look_up(browser, "Ann Abel", "Ann Abel may vote")
             _, proof = browser.download(lambda: browser.press("Download the proof"))
             equal(proof.decode(), fr.ctl("roll", "prove", VOTE, ann)[1])
