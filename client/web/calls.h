@@ -48,7 +48,8 @@
     X("members.apply", "ops undoable bulk", true)                                              \
     X("members.find",                                                                          \
       "search chapter region status kind country tag days expires_from expires_to "            \
-      "class fields sort by order offset limit brief renews_here once overdue undated",        \
+      "class fields sort by order offset limit brief renews_here once overdue undated "        \
+      "by_home",                                                                               \
       false)                                                                                   \
     X("members.erase", "id", true)                                                             \
     X("members.get", "id", false)                                                              \

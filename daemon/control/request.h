@@ -54,6 +54,7 @@ enum argument_form {
     X(brief, FORM_BOOL)                                                                        \
     X(bulk, FORM_UINT)                                                                         \
     X(by, FORM_TEXT)                                                                           \
+    X(by_home, FORM_BOOL)                                                                      \
     X(bytes_max, FORM_UINT)                                                                    \
     X(chapter, FORM_CODE)                                                                      \
     X(class, FORM_TEXT)                                                                        \

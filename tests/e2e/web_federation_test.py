@@ -4,10 +4,12 @@
 import os
 import re
 
+from api import equal
 from browser import browser_of, run
 from counts_linked_test import fill
 from dated import Dated
 from federation import Federation, check, wait_until
+from page_server import page_of
 from web_download_test import download_table
 
 NAME = "<script>alert(1)</script>"
@@ -146,6 +148,30 @@ def test_overview():
             browser.sees(".sum", "Individuals")
 
 
+def follow_the_numbers(browser):
+    """Ann is also a member of fr, and Cem is an applicant there.  Both count elsewhere."""
+    for query, names in (("chapter=de", ["Acme", "Ann", "Bob"]), ("chapter=lu", ["Ann", "Dan"]),
+                         ("region=East", ["Acme", "Ann", "Bob"]), ("chapter=hq", ["Cem"])):
+        browser.open("federation")
+        browser.press(str(len(names)), ".overview a[href^='#/members?%s&']" % query)
+        browser.sees(".count strong", "%d member" % len(names))
+        equal([x.text for x in browser.all(".members tbody th")], names)
+    browser.fits("members-by-home")
+    browser.choose("#field-chapter", "fr")
+    browser.sees(".members tbody th", "Ann")
+    browser.open("chapter/fr")
+    browser.sees(".card", "Counted here in the federation's total: 0.")
+
+
+def read_the_certificate(f, browser):
+    f.signed("2031-07-01")
+    f.hq.ctl("days", "close", "2031-07-01")
+    browser.open("day/2031-07-01/certificate/detailed")
+    browser.sees(".certificate tr", "Headquarters (everyone who joined there)")
+    browser.sees(".certificate tr", "Minus those people's memberships in chapters")
+    browser.fits("certificate-repeats")
+
+
 def test_linked_members():
     """A person who joined at HQ counts once, in each figure of the overview."""
     with Dated() as f:
@@ -161,8 +187,18 @@ def test_linked_members():
                 check(download_table(browser, "Growth")[-1][1:3] == ["Today", 6], "the chart")
                 browser.sees(".gain", "+0 since Jul 1")
                 for title in ("Chapters", "Members by region"):
-                    browser.sees("[aria-label='%s'] tfoot" % title, "6\t10")
+                    browser.sees("[aria-label='%s'] tfoot" % title, "6")
+                    header, *_, total = download_table(browser, title)
+                    equal(total[header.index("Members")], 6)
+                    check("Memberships" not in header, "%s has a second total" % title)
                 browser.fits("federation-linked")
+                if node is f.hq:
+                    follow_the_numbers(browser)
+                    read_the_certificate(f, browser)
+        with page_of(f.nodes["lu"]) as page:
+            page.enter()
+            code, answer = page.ask("members.find", chapter="de", by_home=True)
+            check(code == 422 and "only HQ" in answer["error"], answer)
 
 
 def edit_chapters(f, browser):

@@ -18,19 +18,21 @@ import { table } from "./table.js";
 const inGroups = (hex) => el("span", { class: "fingerprint" }, hex.match(/.{4}/g).join(" "));
 
 /* A person who joined through headquarters is in several rows, so a last row subtracts the repetitions. */
-function drawChapters(certificate, nameOf, money) {
+function drawChapters(certificate, hasLinked, nameOf, money) {
     const repeated = (certificate.members ?? certificate.memberships) - certificate.memberships;
     const total = repeated === 0 ? certificate : { members: certificate.members, memberships: certificate.members };
+    const hqName = hasLinked ? _("Headquarters (everyone who joined there)") : directMembers;
     const signer = ({ chapter, counted_by: by }) => chapter &&
         (by === "hq" || chapter === "hq" ? _("Headquarters") : _("The chapter"));
 
     return table(`${_("Certificate")} ${certificate.date}`, [
         [_("Chapter"), ({ chapter, title = _("Total") }) => chapter === undefined ? title
-            : chapter === "hq" ? directMembers : [el("bdi", {}, nameOf(chapter)), ` (${chapter})`]],
+            : chapter === "hq" ? hqName : [el("bdi", {}, nameOf(chapter)), ` (${chapter})`]],
         [_("Signed by"), signer, "detail"], ...countColumns(total),
         money && [_("Dues"), ({ amount }) => Number.isInteger(amount) && money.format(amount), "figure"],
     ], [...certificate.rows].sort(hqLast).concat(
-        repeated === 0 ? [] : { title: _("Also counted at headquarters"), memberships: repeated }), { total });
+        repeated === 0 ? [] : { title: _("Minus those people's memberships in chapters"), memberships: repeated }),
+    { total });
 }
 
 async function drawCertificate(certificate, fileName, day, nameOf) {
@@ -59,7 +61,7 @@ async function drawCertificate(certificate, fileName, day, nameOf) {
            noteChapters(_("Headquarters counted on behalf of: {names}."), certificate.counted_by_hq, nameOf)),
         !certificate.federation_compared && drawNotes(el("span", {}, _("It could not be confirmed that this"
           + " certificate belongs to your federation. Compare its fingerprint with one that you trust."))),
-        drawChapters(countsTwice ? certificate : { ...certificate, members }, nameOf,
+        drawChapters(countsTwice ? certificate : { ...certificate, members }, day.linked > 0, nameOf,
                      certificate.currency && await moneyOf(certificate.currency)),
         certificate.currency && el("p", {}, fill(_("Dues rates: {rates}"), { rates: await describeRates(certificate) })),
         drawClasses(certificate), drawNotes(notesOfVoters(certificate)),

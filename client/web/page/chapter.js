@@ -8,7 +8,7 @@ import { drawDissolution } from "./dissolve_progress.js";
 import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { drawHealth } from "./health.js";
-import { _, country } from "./language.js";
+import { _, country, number } from "./language.js";
 import { follow } from "./live.js";
 import { addressOf } from "./navigation.js";
 import { backLink, figures, heading } from "./pieces.js";
@@ -34,9 +34,13 @@ function drawFacts(chapter) {
 
 const drawFigures = (chapter) => el("section", { class: "card" },
     el("div", { class: "key-figures" },
-       figures([_("Active members"), chapter.memberships], [_("Not active"), Math.max(0, chapter.members - chapter.memberships)]),
+       figures([_("Active members"), chapter.memberships],
+               [_("Not active"), Math.max(0, chapter.members - chapter.memberships)]),
        drawParts(chapter)),
-    chapter.left_out && el("p", { class: "small" }, _("These members are not in the federation's total.")));
+    chapter.left_out && el("p", { class: "small" }, _("These members are not in the federation's total.")),
+    !chapter.left_out && chapter.counted !== chapter.memberships && el("p", { class: "small" },
+        fill(_("Counted here in the federation's total: {count}."), { count: number(chapter.counted) }), " ",
+        _("A person who joined through headquarters counts only in their home chapter.")));
 
 /* Draw the actions that limit or end the chapter's part in the federation. */
 function drawManagement({ entry, dissolved }, act) {

@@ -52,13 +52,9 @@ function keepHeaderCurrent(feeds) {
     }
 }
 
-/* Make the column of members, which goes by home and adds up to the federation's total.  With linked members, the
- * lists are longer, so a second column has the memberships. */
-export const memberColumns = (nodes, draw) => !nodes.some((node) => node.linked > 0) ? [[_("Members"), draw, "figure"]]
-    : [[_("Members"), (row) => !row.left_out && number(row.byHome), "figure"], [_("Memberships"), draw, "figure"]];
-
 /* Fetch the state of the federation.  nodes has headquarters and the chapters, first those that need
- * attention, then by size.  A node's active members are either `counted` or `apart` from the total. */
+ * attention, then by size.  `counted` is a node's share of the total, in which a person who joined through
+ * headquarters belongs to their home chapter.  `apart` has the active members who are not in the total. */
 export async function askChapters() {
     const [status, counts, { health, regions }, roster] = await Promise.all([
         ask("status"), ask("counts", { by: "chapter" }), ask("health"), ask("chapters.list")]);
@@ -77,9 +73,8 @@ export async function askChapters() {
             members: feed.members - (feed.moved ?? 0),
             region: entry.region, type: entry.type, dissolved: entry.dissolved,
             name: feed.name || feed.chapter,
-            counted: counted.has(feed.chapter) ? memberships : 0,
+            counted: counted.get(feed.chapter)?.members ?? 0,
             linked: counted.get(feed.chapter)?.linked ?? 0,
-            byHome: counted.get(feed.chapter)?.members ?? 0,
             byKind: counted.get(feed.chapter)?.members_by_kind,
             apart: apart.has(feed.chapter) ? memberships : 0,
             health: healths.get(feed.chapter),
@@ -116,16 +111,20 @@ export function drawParts({ individuals, organizations, affiliates }, extra = 0)
     return parts.length > 1 && Object.assign(figures(...parts), { className: "figures sum" });
 }
 
-/* Draw a number of active members.  At HQ, which knows their names, it links to their list. */
-export function drawMembers(page, count, filter) {
+/* Check whether a node's share of the total has other people than its own list. */
+const goesByHome = (node) => node.linked > 0 || node.counted + node.apart !== node.memberships;
+
+/* Draw a number of active members of some nodes.  At HQ, which knows their names, it links to their list. */
+export function drawMembers(page, count, filter, nodes) {
+    const home = nodes.some(goesByHome) && "yes";
+
     return page.isHq && count > 0 && filter
-        ? el("a", { href: addressOf("members", { ...filter, status: "active" }) }, number(count))
+        ? el("a", { href: addressOf("members", { ...filter, status: "active", home }) }, number(count))
         : number(count);
 }
 
 /* Make a row that stands for several chapters. */
-const subtotal = (name, rows) =>
-    ({ name, counted: sumOf(rows, "counted"), byHome: sumOf(rows, "byHome"), apart: sumOf(rows, "apart") });
+const subtotal = (name, rows) => ({ name, counted: sumOf(rows, "counted"), apart: sumOf(rows, "apart") });
 
 function drawName(row) {
     if (row.chapter === undefined) {
@@ -144,7 +143,7 @@ export function drawChapters(page, nodes, { most = Infinity, versions = false } 
     const others = subtotal(fill(_("{count} others"), { count: number(rest.length) }), rest);
     const isChapter = (row) => row.chapter !== undefined && row.chapter !== "hq";
     const isInTouch = (row) => isChapter(row) && row.entry.state !== "revoked";
-    const members = (row, key) => drawMembers(page, row[key], row.chapter && { chapter: row.chapter });
+    const members = (row, key) => drawMembers(page, row[key], row.chapter && { chapter: row.chapter }, [row]);
 
     return chapters.length + direct.length > 0 && table(_("Chapters"), [
         [_("Chapter"), drawName],
@@ -157,7 +156,7 @@ export function drawChapters(page, nodes, { most = Infinity, versions = false } 
         nodes.some((node) => node.listRead) &&
         [_("List last read"), (row) => row.listRead, "detail screen-only", (row) => row.source?.last_read?.slice(0, 10) ?? null],
         versions && [_("Version"), (row) => row.entry?.version, "detail screen-only"],
-        ...memberColumns(nodes, (row) => !row.left_out && members(row, "counted")),
+        [_("Members"), (row) => !row.left_out && members(row, "counted"), "figure"],
         nodes.some((node) => node.apart > 0) &&
         [_("Not in the total"), (row) => row.apart > 0 && members(row, "apart"), "figure"],
     ], [...rest.length > 0 ? [...chapters.slice(0, most), others] : chapters, ...direct],

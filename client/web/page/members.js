@@ -133,8 +133,9 @@ class MemberTable {
         return requestOf(this.#state, this.#page, this.#lists);
     }
 
+    /* Return the chapter that holds all the listed records, if there is one. */
     #chapter() {
-        return chapterOf(this.#state, this.#page);
+        return this.#page.isHq && this.#state.home !== "" ? undefined : chapterOf(this.#state, this.#page);
     }
 
     async #loadQuestions() {
@@ -161,8 +162,10 @@ class MemberTable {
      * collect members by name, but a filter starts a new one. */
     #change(values, { replace: inPlace = "search" in values && this.#state.search !== "" } = {}) {
         const chapter = this.#chapter();
+        /* Only the overview's figures go by home.  Any other choice lists a chapter's own records. */
+        const home = ["chapter", "region", "status"].some((key) => key in values) ? "" : this.#state.home;
 
-        this.#state = { ...this.#state, page: "", ...values };
+        this.#state = { ...this.#state, page: "", home, ...values };
         record(rememberState(this.#state), { replace: inPlace });
         if (FILTERS.some((key) => key in values)) {
             this.#selection.clear();

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* region_totals.js - Draw the table of chapters and members by region. */
-import { drawMembers, memberColumns, sumOf } from "./chapters.js";
+import { drawMembers, sumOf } from "./chapters.js";
 import { el } from "./dom.js";
 import { _, number } from "./language.js";
 import { addressOf } from "./navigation.js";
@@ -13,19 +13,19 @@ function totalsOf(nodes) {
     const sums = ["individuals", "organizations", "affiliates"].map((key) => [key, sumOf(kinds, key)]);
 
     return { ...Object.fromEntries(sums), counted: sumOf(nodes, "counted"), apart: sumOf(nodes, "apart"),
-             byHome: sumOf(nodes, "byHome"), chapters: counted.filter((node) => node.chapter !== "hq").length };
+             chapters: counted.filter((node) => node.chapter !== "hq").length };
 }
 
 /* nodes is from askChapters().  more is a further column. */
 export function drawRegionTotals(page, nodes, more = false) {
-    const named = regionNames(nodes)
-        .map((region) => ({ region, ...totalsOf(nodes.filter((node) => node.region === region)) }))
+    const nodesIn = (region) => nodes.filter((node) => node.region === region);
+    const named = regionNames(nodes).map((region) => ({ region, ...totalsOf(nodesIn(region)) }))
         .sort((a, b) => b.counted - a.counted);
     const others = { name: _("(no region)"), ...totalsOf(nodes.filter((node) => !node.region)) };
     const total = { name: _("Total"), ...totalsOf(nodes) };
     /* A region's member list includes its interest groups, so it would not match the figure. */
-    const isListed = (region) => region && !nodes.some((node) =>
-        node.region === region && node.apart > 0 && node.entry.state !== "revoked");
+    const isListed = (region) => region &&
+        !nodesIn(region).some((node) => node.apart > 0 && node.entry.state !== "revoked");
 
     return named.length > 0 && [table(_("Members by region"), [
         [_("Region"), ({ region, name }) => name ??
@@ -34,7 +34,8 @@ export function drawRegionTotals(page, nodes, more = false) {
         total.organizations + total.affiliates > 0 && figureColumn(_("Individuals"), "individuals"),
         figureColumn(_("Organizations"), "organizations"),
         total.affiliates > 0 && figureColumn(_("Affiliates"), "affiliates"),
-        ...memberColumns(nodes, ({ counted, region }) => drawMembers(page, counted, isListed(region) && { region })),
+        [_("Members"), ({ counted, region }) =>
+            drawMembers(page, counted, isListed(region) && { region }, nodesIn(region)), "figure"],
         total.apart > 0 && [_("Not in the total"), ({ apart }) => apart > 0 && number(apart), "figure"],
         more,
     ], others.chapters + others.counted + others.apart > 0 ? [...named, others] : named, { total }),

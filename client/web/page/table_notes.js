@@ -43,6 +43,8 @@ export function drawNotes(reply, state, page, chapters, nameOf) {
             _("Chapters usually keep their custom fields private, so these look empty here."),
         state.class !== "" && !seesClasses(state, page) &&
             _("Only your own members are listed, because the classes of other chapters' members are not visible here."),
+        page.isHq && state.home !== "" &&
+            _("A person who joined through headquarters counts only in their home chapter."),
         listsGroups(state, page, chapters) &&
             _("This list includes interest groups, which the federation's totals leave out."),
         reply.incomplete && _("This list may be incomplete, because some changes have not arrived yet."),

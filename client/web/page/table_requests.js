@@ -26,7 +26,8 @@ export function requestOf(state, page, { chapters, facets }) {
     const all = { search, status, kind, country, tag, region, expires_from: from, expires_to: to, class: state.class,
                   fields: state.field && state.value && { [state.field]: state.value }, renews_here: state.renews === "here",
                   chapter: chapterOf(state, page), sort: `${descending ? "-" : ""}${sorted}`,
-                  by: field === LAST_NAME && "last_name", order: orderOf(field, chapters), once: true, undated: state.undated !== "",
+                  by: field === LAST_NAME && "last_name", order: orderOf(field, chapters), once: true,
+                  by_home: page.isHq && state.home !== "", undated: state.undated !== "",
                   ...status === "overdue" && { status: "active", overdue: true } };
 
     return { ...Object.fromEntries(Object.entries(all).filter(([, value]) => value)), ...country && { country: country.trim() } };

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* table_state.js - Keep the member table's search, filters, order and page in the address.
  *
- * The state is {search, sort, page} and the FILTERS.  Each value is a text from the address, and ""
- * stands for the default.  `field` names a custom field, and `value` selects by it. */
+ * The state is {search, home, sort, page} and the FILTERS.  Each value is a text from the address, and ""
+ * stands for the default.  `field` names a custom field, and `value` selects by it.  With `home`, the
+ * chapter or region has the members that the overview counts for it. */
 import { addressOf } from "./navigation.js";
 
 export const PAGE_SIZE = 50;
-export const FILTERS = ["status", "class", "from", "to", "country", "tag", "kind", "chapter", "region", "field", "value", "renews",
-                        "undated"];
+export const FILTERS = ["status", "class", "from", "to", "country", "tag", "kind", "chapter", "region", "field",
+                        "value", "renews", "undated"];
 export const LAST_NAME = "last_name"; /* an order, but not a field */
 
 let lastAddress = "#/members";
@@ -16,7 +17,7 @@ let lastAddress = "#/members";
 export const lastTableAddress = () => lastAddress;
 
 export function readState(query) {
-    return Object.fromEntries(["search", ...FILTERS, "sort", "page"].map((key) => [key, query.get(key) ?? ""]));
+    return Object.fromEntries(["search", ...FILTERS, "home", "sort", "page"].map((key) => [key, query.get(key) ?? ""]));
 }
 
 export function rememberState(state) {

@@ -23,6 +23,7 @@
 #include "daemon/records/today.h"
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/text_key.h"
 #include "proto/members/application.h"
@@ -36,7 +37,8 @@ struct search {
     struct request *request;
     /* The filters. */
     uint32_t only; /* a feed, or NO_PEER for all */
-    uint32_t hq;   /* HQ's feed, or NO_PEER if the search does not cover it */
+    uint32_t hq;   /* HQ's feed, or NO_PEER if the search does not select it */
+    bool by_home;  /* a person who joined at HQ belongs to their home chapter */
     bool by_region;
     char region[REGION_SIZE];
     struct search_query query;
@@ -168,6 +170,10 @@ static enum status read_search(struct request *request, struct search *search)
 {
     enum status status;
 
+    search->by_home = ARGUMENT(request, by_home)->flag;
+    if (search->by_home && !request->node->self->is_hq)
+        return request_error(request, REFUSED, "run this command at HQ",
+                             "only HQ has the records that name the home chapters");
     if ((status = search_query_read(request, &search->query)) != OK ||
         (status = members_read_status(request, &search->status)) != OK ||
         (status = members_read_kind(request, &search->kind)) != OK ||
@@ -189,10 +195,46 @@ static enum status read_search(struct request *request, struct search *search)
 
 /* --- the scan ----------------------------------------------------------------------------- */
 
-static bool covers(const struct search *search, uint32_t feed)
+static bool selects(const struct search *search, uint32_t feed)
 {
     return (search->only == NO_PEER || search->only == feed) &&
            (!search->by_region || is_in_region(search->request->node, feed, search->region));
+}
+
+/* Check whether the feed can have matches. */
+static bool covers(const struct search *search, uint32_t feed)
+{
+    return selects(search, feed) ||
+           (search->by_home && feed == search->request->node->feeds->own);
+}
+
+/* Find the feed in whose row of "counts" one of HQ's own records is. */
+static uint32_t home_of(const struct node *node, const struct search_entry *entry)
+{
+    const struct search_field version = { .name = slice_of_text(HQ_VERSION_FIELD) };
+    const struct search_field home = { .name = slice_of_text(HOME_FIELD) };
+    struct search_value value;
+    char code[CODE_SIZE];
+    uint32_t feed = NO_PEER;
+
+    if (search_entry_value(entry, &version, &value) &&
+        search_entry_value(entry, &home, &value) &&
+        slice_copy_text(value.choice, code, sizeof code))
+        feed = feeds_find(node, code);
+    return feed != NO_PEER && counted_as(node, feed) == COUNTED_IN_TOTAL ? feed
+                                                                         : node->feeds->own;
+}
+
+/* Check whether a member of a covered feed belongs to the selected chapters. */
+static bool belongs(const struct search *search, uint32_t feed,
+                    const struct search_entry *entry)
+{
+    const struct node *node = search->request->node;
+
+    if (!search->by_home)
+        return true;
+    return feed == node->feeds->own ? selects(search, home_of(node, entry))
+                                    : !hq_link_is_linked(entry->hq_link);
 }
 
 static bool expires_soon(const struct search *search, const struct search_entry *entry)
@@ -273,7 +315,7 @@ static enum status scan_feed(struct search *search, uint32_t index)
     for (size_t i = 0; i < table->count; i++) {
         const struct search_entry *entry = search_table_at(table, i);
 
-        if (!matches(search, entry) ||
+        if (!matches(search, entry) || !belongs(search, index, entry) ||
             (!feed->replica.revoked && is_listed_at_hq(search, entry)))
             continue;
         if (search->expiry.wanted)
@@ -423,10 +465,11 @@ static enum status answer(struct search *search, struct mp_writer *writer)
     enum status status;
 
     if ((status = read_search(request, search)) != OK ||
-        (status = search_index_await(request, search->only, &search->complete)) != OK)
+        (status = search_index_await(request, search->by_home ? NO_PEER : search->only,
+                                     &search->complete)) != OK)
         return status;
     const uint32_t hq = feeds_find(request->node, "hq");
-    search->hq = hq != NO_PEER && covers(search, hq) ? hq : NO_PEER;
+    search->hq = hq != NO_PEER && selects(search, hq) ? hq : NO_PEER;
     /* Clients act on the ids, so they never get a part that could pass for the whole. */
     if (search->brief && !search->complete)
         search->limit = 0;
