@@ -46,6 +46,7 @@
     X("invite.revoke", "invitation", true)                                                     \
     X("log", "after", false)                                                                   \
     X("members.apply", "ops undoable bulk", true)                                              \
+    X("members.dupes_keep", "chapter id", true)                                                \
     X("members.find",                                                                          \
       "search chapter region status kind country tag days expires_from expires_to "            \
       "class fields sort by order offset limit brief renews_here once overdue undated "        \

@@ -27,6 +27,7 @@
     X("backup", endpoint_backup, ENDPOINT_SMALL, true)                                         \
     X("backup.download", endpoint_backup_download, ENDPOINT_SMALL, true)                       \
     X("currency", endpoint_currency, ENDPOINT_SMALL, false)                                    \
+    X("duplicates", endpoint_duplicates, ENDPOINT_SMALL, false)                                \
     X("effects", endpoint_effects, ENDPOINT_SMALL, false)                                      \
     X("sync", endpoint_sync, ENDPOINT_SMALL, false)                                            \
     X("export", endpoint_export, ENDPOINT_LARGE, false)                                        \

@@ -201,6 +201,29 @@ def test_linked_members():
             check(code == 422 and "only HQ" in answer["error"], answer)
 
 
+def test_extra_memberships():
+    """The number leads to a person in two chapters and to a repeated record, not to a couple."""
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        put(fr, person("Ann"), {**person("Bo"), "name": "Bo Müller"},
+            {**person("Bo"), "name": "MUELLER, Bo"}, person("Cem"), {**person("Cem"), "name": "Di"})
+        put(lu, person("Ann"))
+        f.agree()
+        f.hq_has_all()
+        with browser_of(f.hq) as browser:
+            browser.press("2", ".sum a")
+            browser.sees("tbody tr", "Ann (Chapter fr)")
+            browser.sees("tbody tr", "Ann (Chapter lu)")
+            browser.sees("tbody tr", "MUELLER, Bo (Chapter fr)")
+            equal([x.text for x in browser.all("tbody th")], ["ann@example.org", "bo@example.org"])
+            browser.press("Accept", "[aria-label*='ann@']")
+            browser.sees("tr:first-child .badge", "Accepted")
+            equal(f.hq.json("members", "dupes"), [])
+            browser.fits("duplicates")
+            browser.press("Bo Müller")
+            browser.sees("h1", "Bo Müller")
+
+
 def edit_chapters(f, browser):
     browser.open("chapter/lu")
     browser.press("Edit")
@@ -378,4 +401,5 @@ def test_funding_and_invitation():
 
 
 if __name__ == "__main__":
-    run(test_overview, test_linked_members, test_chapters, test_funding_and_invitation)
+    run(test_overview, test_extra_memberships, test_linked_members, test_chapters,
+        test_funding_and_invitation)

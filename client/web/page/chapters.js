@@ -105,8 +105,9 @@ export function inStep({ chapters_current: current, chapters_total: total, incom
 /* Draw the figures whose sum is the number of members, unless that is a single figure.  extra is the number of
  * memberships beyond each person's first. */
 export function drawParts({ individuals, organizations, affiliates }, extra = 0) {
-    const parts = [[extra > 0 ? _("Distinct people") : _("Individuals"), individuals - extra], [_("Organizations"), organizations],
-                   [_("Affiliates"), affiliates], [_("Extra memberships"), extra]].filter(([, count]) => count > 0);
+    const parts = [[extra > 0 ? _("Distinct people") : _("Individuals"), individuals - extra],
+                   [_("Organizations"), organizations], [_("Affiliates"), affiliates],
+                   [_("Extra memberships"), extra, "#/duplicates"]].filter(([, count]) => count > 0);
 
     return parts.length > 1 && Object.assign(figures(...parts), { className: "figures sum" });
 }

@@ -8,10 +8,12 @@ export const headline = (members) => el("h1", {}, el("strong", {}, number(member
 
 export const verdict = (well, text) => el("p", { class: well ? "well" : "waiting" }, el("span", {}, text));
 
-/* [label, number] each; a number that is not known is left out, and so is a zero after the first. */
+/* Draw [label, number, address] each.  The address is optional, and makes the number a link.  A number that is not
+ * known is left out, and so is a zero after the first. */
 export function figures(...pairs) {
     return el("dl", { class: "figures" }, pairs.filter(([, value], at) => value || (value === 0 && at === 0)).map(
-        ([label, value]) => el("div", {}, el("dt", {}, label), el("dd", {}, number(value)))));
+        ([label, value, href]) => el("div", {}, el("dt", {}, label),
+                                     el("dd", {}, href ? el("a", { href }, number(value)) : number(value)))));
 }
 
 /* tone: good, warn, bad or off.  The word says it, the colour only helps. */

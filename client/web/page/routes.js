@@ -7,6 +7,7 @@ import { _ } from "./language.js";
  * the groups that the path captures.  main.js describes page. */
 export const routes = [
     [/^federation$/, "federation", "showFederation", "federation"],
+    [/^duplicates$/, "duplicates", "showDuplicates", "federation"],
 
     [/^chapters$/, "chapters", "showChapters", "chapters"],
     [/^chapter\/([a-z0-9-]+)$/, "chapter", "showChapter", "chapters"],
