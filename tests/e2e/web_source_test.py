@@ -50,8 +50,9 @@ def check_the_steps(node, server, browser):
 
 
 def check_mirrored_pages(node, browser, listed, other, removed):
-    browser.open("members")
-    browser.sees(".mirror", NOTE)
+    browser.open("add")
+    browser.sees(".members-page .mirror", NOTE)
+    check(not browser.all("main a", "Add a member"), "a mirrored chapter offers to add a member")
     browser.press("", "input[value='%s']" % other)
     check_offers(browser, ".selection", ["Renew", "Remove"], [])
     browser.press("", "input[value='%s']" % listed)
@@ -132,6 +133,8 @@ def check_a_mirror(node, server, browser):
     runs(node, "--again", added=1, changed=4, removed=1)
     check_the_steps(node, server, browser)
     node.ctl("source", "remove")
+    browser.open("members")
+    browser.sees("main a", "Add a member")
     browser.open("member/" + listed)
     browser.press("More actions")
     check_offers(browser, "main", ["Renew", "Remove"], [])

@@ -14,7 +14,7 @@ import { Draft, MemberGone } from "./member_draft.js";
 import { editableFields, groupsOf, isOwnField, isPlainField } from "./member_fields.js";
 import { describeAbsence, fetchReport, isRestorable, lookUp } from "./member_record.js";
 import { action, say, technicalDetails, trouble } from "./message.js";
-import { drawMirrorNote, LISTED, markListed } from "./mirror.js";
+import { drawMirrorNote, isMirrored, LISTED, markListed } from "./mirror.js";
 import { go, guardLeaving } from "./navigation.js";
 import { backLink, heading } from "./pieces.js";
 import { ask, chapterNames } from "./server.js";
@@ -164,6 +164,13 @@ const refresh = () => document.querySelector("main .member-form") || go(location
 
 export async function showForm(main, page, id) {
     const adding = id === undefined;
+
+    if (adding && await isMirrored()) {
+        if (!page.signal.aborted) {
+            go("#/members", { replace: true }); /* that page says why */
+        }
+        return;
+    }
     const [values, facets] = await Promise.all([
         adding ? newMember() : lookUp(id).then(({ member, link_note: note }) => member && { ...member, [LINK_NOTE]: note }),
         ask("members.facets", { chapter: page.chapter })]);

@@ -243,12 +243,12 @@ class MemberTable {
     }
 }
 
-function drawHeading(page) {
+function drawHeading(page, mirrored) {
     const link = (path, text, look) => el("a", { href: `#/${path}`, class: look }, text);
 
     return heading(_("Members"),
                    link("changes", _("Recent changes")), link("transfers", _("Transfers")),
-                   !page.readOnly && link("add", _("Add a member"), "button main"));
+                   !page.readOnly && !mirrored && link("add", _("Add a member"), "button main"));
 }
 
 async function isEmpty(page) {
@@ -258,13 +258,13 @@ async function isEmpty(page) {
 }
 
 /* Greet an empty chapter.  The table takes over when the first members arrive. */
-async function showEmpty(main, page, tasks, lookForTasks) {
+async function showEmpty(main, page, mirrored, tasks, lookForTasks) {
     const welcome = el("div", {});
     const [{ showWelcome }, removed] = await Promise.all([
         import("./welcome.js"), ask("members.removed", { limit: 1 })]);
 
-    showWelcome(welcome, page);
-    replace(main, removed.members.length > 0 && drawHeading(page), tasks, welcome);
+    showWelcome(welcome, page, mirrored);
+    replace(main, removed.members.length > 0 && drawHeading(page, mirrored), tasks, welcome);
     await follow(tasks, page, async () => await isEmpty(page) ? lookForTasks() : go("#/members", { replace: true }),
                  REFRESH_MS);
 }
@@ -277,11 +277,12 @@ export async function showMembers(main, page) {
 
     main.className = "members-page";
     if (empty) {
-        await showEmpty(main, page, tasks, lookForTasks);
+        await showEmpty(main, page, mirrored, tasks, lookForTasks);
         return;
     }
     const table = new MemberTable({ ...page, mirrored }, chapters, classes.map(({ name }) => name));
 
-    replace(main, drawHeading(page), drawOwnEnding(page, chapters), mirrored && drawMirrorNote(), tasks, table.draw());
+    replace(main, drawHeading(page, mirrored), drawOwnEnding(page, chapters), mirrored && drawMirrorNote(), tasks,
+            table.draw());
     await follow(tasks, page, () => Promise.all([table.refresh(), lookForTasks()]), REFRESH_MS);
 }

@@ -27,4 +27,4 @@ export const isMirrored = async () => "fields" in await askList([]);
 export const listRenews = (member) => member[LISTED]?.has("expires") || (member[LISTED] && member.status === "lapsed");
 
 export const drawMirrorNote = () => el("p", { class: "mirror screen-only" },
-    _("This list is kept in another tool. Renew, change and remove its members there."));
+    _("This list is kept in another tool. Add, renew, change and remove its members there."));

@@ -4,9 +4,10 @@ import { el, fill, replace } from "./dom.js";
 import { currentDraft } from "./draft.js";
 import { drawDropZone } from "./drop.js";
 import { _ } from "./language.js";
+import { drawMirrorNote } from "./mirror.js";
 import { go } from "./navigation.js";
 
-export function showWelcome(main, page) {
+export function showWelcome(main, page, mirrored) {
     replace(main, el("div", { class: "welcome" },
         el("h1", {}, fill(_("Welcome, {name}"), { name: page.name })),
         page.readOnly
@@ -16,6 +17,6 @@ export function showWelcome(main, page) {
                currentDraft() && el("p", { class: "card next" }, el("a", { href: "#/lists" },
                    fill(_("Continue importing {file}"), { file: currentDraft().name }))),
                drawDropZone(page.signal, () => go("#/lists")),
-               el("p", { class: "otherwise" }, _("No list yet?"), " ",
+               mirrored ? drawMirrorNote() : el("p", { class: "otherwise" }, _("No list yet?"), " ",
                   el("a", { href: "#/add", class: "button" }, _("Add a member")))]));
 }
