@@ -129,7 +129,7 @@ def copy_and_export(browser, fr, ids):
     start(browser, "exportMembers", chosen[::-1], columns=["name"])
     browser.press("CSV", "dialog label")
     browser.fits("export")
-    name, data = browser.download(lambda: confirm(browser, "Download", "3 members were exported."))
+    name, data = browser.download(lambda: confirm(browser, "Download", "3 records were exported."))
     check(name == "members-fr.csv" and [x["id"] for x in rows_of(data)] == chosen[::-1], data)
 
 

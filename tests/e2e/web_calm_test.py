@@ -93,7 +93,7 @@ def look_at_the_table(browser):
     browser.sees("td", "Belgium")
     browser.sees("tbody th", "Flo New")
     equal(texts(browser, "thead th"),
-          ["Name (by last name)", "Status", "Class", "Paid until", "E-mail", "Country"])
+          ["Name Sort by last name", "Status", "Class", "Paid until", "E-mail", "Country"])
     equal(browser.driver.execute_script(BANNERS), 1)
     browser.resize(390, 844)
     top = browser.driver.execute_script(

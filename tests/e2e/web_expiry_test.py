@@ -33,11 +33,14 @@ def see_the_overdue(browser: Browser, fr: Node) -> None:
     """Only the daemon's clock has passed New Year.  A membership includes its last day."""
     paid = fr.add(name="Last Day", expires="2032-01-06")["id"]
     browser.open("members")
-    browser.sees(".count", "42 members\n30 overdue\n44 records")
+    browser.sees(".count", "42 members\n44 records")
+    browser.press("Export")
+    browser.sees("dialog h2", "Export 44 records")
+    browser.press("Cancel", "dialog button")
     equal(len(browser.all("tbody .badge", "Overdue")), 30)
     browser.fits("overdue")
     browser.choose("#field-status", "overdue")
-    browser.sees(".count", "30 members\n30 overdue\nClear")
+    browser.sees(".count", "30 members\nClear")
     browser.press("", "tbody a")
     browser.sees(".member-summary .badge", "Overdue")
     fr.ctl("members", "remove", paid)

@@ -20,14 +20,15 @@ const reasons = {
 
 const describeReason = (reason, count) => fillText(reasons[reason](count), { count: number(count) });
 
-/* Say how many of the selected members were left out, and why.  Return false if none were. */
+/* Say how many of the records were left out, and why.  Return false if none were. */
 function describeLeftOut(leftOut) {
     const total = Object.values(leftOut).reduce((sum, count) => sum + count, 0);
     const parts = Object.keys(reasons).filter((reason) => leftOut[reason] > 0)
         .map((reason) => describeReason(reason, leftOut[reason]));
 
-    return total > 0 && counted(n_("{count} member was left out: {reasons}.", "{count} members were left out: {reasons}.", total),
-                                total, { reasons: parts.join(", ") });
+    return total > 0 && counted(
+        n_("{count} record was left out: {reasons}.", "{count} records were left out: {reasons}.", total),
+        total, { reasons: parts.join(", ") });
 }
 
 /* --- addresses --- */
@@ -148,7 +149,7 @@ export async function exportFile(selection) {
     const onchange = ({ target }) => { only.disabled = !["excel", "plain"].includes(target.value); };
     const outcome = await openDialog({
         title: titleOf(selection, _("Export {name}"),
-                       n_("Export: {count} member selected", "Export: {count} members selected", ids.length)),
+                       n_("Export {count} record", "Export {count} records", ids.length)),
         content: [drawFormats(onchange),
                   columns && el("label", { class: "choice apart-above" }, only, _("Only the columns shown in the table"))],
         confirm: _("Download"),
@@ -162,7 +163,7 @@ export async function exportFile(selection) {
     const leftOut = describeLeftOut(counts);
 
     say(rows === 0 ? _("There was nothing to export.")
-            : counted(n_("{count} member was exported.", "{count} members were exported.", rows), rows),
+            : counted(n_("{count} record was exported.", "{count} records were exported.", rows), rows),
         leftOut && drawNote(leftOut), drawAdvice(selection, outcome.result));
     return rows > 0;
 }

@@ -212,7 +212,7 @@ class MemberTable {
     }
 
     #drawResults(reply, request) {
-        const { members, found, counted, overdue } = reply;
+        const { members, found, counted } = reply;
         const columns = this.#columns();
         const content = JSON.stringify([this.#state, columns, reply]);
         const focused = this.#results.contains(document.activeElement) && document.activeElement.id;
@@ -229,7 +229,6 @@ class MemberTable {
         this.#listButtons.forEach((control) => { control.hidden = found === 0; });
         replace(this.#summary, [
             (counted > 0 || found === 0) && [n_("{count} member", "{count} members", counted), counted],
-            overdue > 0 && [n_("{count} overdue", "{count} overdue", overdue), overdue],
             found !== counted && [n_("{count} record", "{count} records", found), found],
         ].filter(Boolean).map(([text, count], at) => el(at === 0 ? "strong" : "span", {}, fill(text, { count: number(count) }))),
                 this.#drawClear());

@@ -71,7 +71,7 @@ export function drawHeaderCell(field, sort, onSort) {
     const drawButton = (order) => el("button", {
         type: "button", id: `sort-${encodeURIComponent(order)}`, class: order === sort.field && directionOf(sort),
         onclick: () => onSort(nextSort(order, sort)),
-    }, el("bdi", {}, order === LAST_NAME ? _("(by last name)") : fieldName(order)));
+    }, el("bdi", {}, order === LAST_NAME ? _("Sort by last name") : fieldName(order)));
 
     return el("th", { scope: "col", "aria-sort": ordersOf(field).includes(sort.field) && directionOf(sort) },
               el("div", {}, ordersOf(field).map(drawButton)));
