@@ -49,5 +49,14 @@ def test_texts_of_the_pages():
     check(not found, "the terminal's words are in:\n  " + "\n  ".join(sorted(found)))
 
 
+def test_no_member_expires_in_french():
+    """A membership can expire.  Said of a person, the word means to die."""
+    with open(os.path.join(ROOT, "client/po/fr.po"), encoding="utf-8") as file:
+        found = re.findall(r".*(?:(?:membres?|est|sont|comme) expirés?\b|\} (?:a|ont) expiré).*",
+                           file.read())
+    check(not found, found)
+
+
 if __name__ == "__main__":
-    main(test_the_pattern_tells_names_from_english, test_texts_of_the_pages)
+    main(test_the_pattern_tells_names_from_english, test_texts_of_the_pages,
+         test_no_member_expires_in_french)

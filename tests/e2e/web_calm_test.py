@@ -121,6 +121,32 @@ def export_and_import(browser, hidden):
     browser.press("Cancel")
 
 
+def read_the_rates(browser):
+    browser.open("days")
+    browser.press("Declare a count date")
+    browser.type("#field-individual", "10")
+    equal(texts(browser, "label[for=field-rate-etudiant]"), ["Étudiant"])
+    equal(browser.sees("#field-rate-etudiant").get_attribute("placeholder"), "10")
+    browser.press("Cancel", "dialog button")
+    wait_until(lambda: not browser.all("dialog"), 60, "the dialog closes", 0.05)
+
+
+def read_an_old_import(browser, f):
+    browser.open("lists")
+    browser.drop("old.csv", b"name,email\nGil Old,gil@example.org\n")
+    browser.press("Import 1")
+    browser.sees(".receipt")
+    gil = stored(f.hq, "id")["Gil"]
+    f.pass_to("2032-02-24 12:00")
+    f.pass_a_day()
+    f.hurry_until(lambda: not f.hq.ask("members.history", id=gil)["changes"][0]["file"], 60,
+                  "the import expires")
+    browser.speak("fr")
+    browser.open("member/" + gil)
+    equal(texts(browser, ".history .hint")[0].split(" · ")[1], "Import")
+    browser.speak("en")
+
+
 def test_calm_pages():
     with Dated(begins="2031-12-09 12:00") as f:
         with browser_of(f.hq) as browser:
@@ -136,7 +162,8 @@ def test_calm_pages():
             f.hq.add(name="Flo New", applies_to="fr", member_class="etudiant")
             copy_the_unpaid(browser, "2 have not renewed")
             look_at_the_table(browser)
-            browser.open("days")
+            browser.press("Dues and elections", "#menu a")
+            browser.sees("h1", "Dues and elections")
             equal(texts(browser, ".dues tbody th"), ["Individuals", "Étudiant"])
             equal(texts(browser, ".declared thead th"), ["Date", "Purpose", "Status"])
             equal(browser.driver.execute_script(BANNERS), 1)
@@ -152,6 +179,8 @@ def test_calm_pages():
             browser.sees(".overview > section:has(table) + .world svg")
             equal(texts(browser, ".state .figures div"), ["Chapters 1", "Countries 1"])
             export_and_import(browser, {"answers", "hq_version", "updated"})
+            read_the_rates(browser)
+            read_an_old_import(browser, f)
 
 
 if __name__ == "__main__":

@@ -9,6 +9,8 @@ import { _ } from "./language.js";
 
 const kinds = types.map(({ kind }) => kind);
 
+const isClass = (name) => !kinds.includes(name) && name !== "chapter";
+
 /* A class may have the name of another field. */
 const fieldOf = (name) => kinds.includes(name) ? name : `rate-${name}`;
 
@@ -38,16 +40,15 @@ async function readRates(names, values, understood) {
 function drawRates(names, currency, typed) {
     const rates = names.map((name) => field(fieldOf(name), "", { value: typed.get(name) }));
     const relabel = (code) => names.forEach((name, at) => {
-        rates[at].querySelector("label").textContent =
-            fillText(rateNamed(name).per, { amount: code?.length === 3 ? code.toUpperCase() : _("Amount"), name: className(name) });
+        rates[at].querySelector("label").textContent = isClass(name) ? className(name)
+            : fillText(rateNamed(name).per, { amount: code?.length === 3 ? code.toUpperCase() : _("Amount") });
     });
     /* A class without a rate of its own pays the rate of each member's type. */
     const showEffective = () => {
         const inputs = rates.map((rate) => rate.querySelector("input"));
 
         names.forEach((name, at) => {
-            inputs[at].placeholder = kinds.includes(name) || name === "chapter" ? "0"
-                : fillText(_("{amount} (rate of the type)"), { amount: inputs[0].value.trim() || "0" });
+            inputs[at].placeholder = (isClass(name) && inputs[0].value.trim()) || "0";
         });
     };
 

@@ -22,7 +22,7 @@ export const rateNamed = (name) => types.find(({ kind }) => kind === name) ?? (n
     ? { title: _("Fixed amount"), per: _("{amount} per chapter") }
     : { title: className(name), per: _("{amount} per member of the class {name}") });
 
-export const titleOfDays = (page) => page.isHq ? _("Dues and elections") : _("Dues");
+export const titleOfDays = () => _("Dues and elections");
 
 /* Write a date in full, for a document. */
 export const longDate = (text) =>

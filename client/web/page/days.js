@@ -87,7 +87,7 @@ export async function showDays(main, page) {
     };
 
     await follow(shown, page, redraw, LOOK_MS);
-    replace(main, heading(titleOfDays(page), mayChange && dialogButton(_("Declare a count date"), declare, "main")), shown,
+    replace(main, heading(titleOfDays(), mayChange && dialogButton(_("Declare a count date"), declare, "main")), shown,
             el("p", { class: "detail screen-only" }, guideLink(_("How count dates work"),
                 ...page.isHq ? ["hq", "count-dates"] : ["guide", "dues-and-elections"])));
 }

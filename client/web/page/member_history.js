@@ -9,7 +9,11 @@ const PAGE_SIZE = 8;
 
 /* The daemon gives these two kinds of import a word in place of a file's name. */
 export const fileOf = ({ who, file }) => who === "source" ? _("the connected list")
-    : file === "import review" ? _("reviewed rows") : file || _("an unnamed file");
+    : file === "import review" ? _("reviewed rows") : file || _("the list");
+
+/* The daemon forgets the file's name when an import can no longer be undone. */
+export const importTitle = (past) => past.who === "source" || past.file
+    ? fill(_("Import of {file}"), { file: fileOf(past) }) : _("Imported");
 
 function titleOf({ op, who, bulk }) {
     if (who === "transfer" && op !== "edit") {
@@ -63,7 +67,7 @@ export function drawChange(change, { brief = false } = {}) {
     return el("li", {},
         el("p", {}, el("strong", {}, titleOf(change)), change.who !== "transfer" && [" ", authorOf(change)]),
         el("p", { class: "hint" }, el("time", { datetime: change.time }, time(change.time)),
-           change.import && [" · ", fill(_("Import of {file}"), { file: fileOf(change) })]),
+           change.import && [" · ", importTitle(change)]),
         change.gap && el("p", { class: "hint" }, _("Some later changes are missing from the history, and may be included here.")),
         brief && differences && change.op !== "edit"
             ? el("details", {}, el("summary", {}, _("Details")), differences) : differences);

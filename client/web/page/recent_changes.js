@@ -4,7 +4,7 @@ import { counted, drawName, drawState, undoButton } from "./bulk.js";
 import { el, fill, replace } from "./dom.js";
 import { fieldName, fieldsOf, LIFE } from "./fields.js";
 import { _, locale, n_, time } from "./language.js";
-import { fileOf } from "./member_history.js";
+import { importTitle } from "./member_history.js";
 import { action, trouble } from "./message.js";
 import { importButton } from "./past_imports.js";
 import { backLink, heading } from "./pieces.js";
@@ -84,7 +84,7 @@ function drawChange(change, page, nameOf, changed) {
 }
 
 const drawImport = (past, control) => drawEntry(past,
-    el("span", { id: `import-${past.import}` }, fill(_("Import of {file}"), { file: fileOf(past) })),
+    el("span", { id: `import-${past.import}` }, importTitle(past)),
     [past.added > 0 && counted(n_("{count} new member", "{count} new members", past.added), past.added),
      past.changed > 0 && counted(n_("{count} updated", "{count} updated", past.changed), past.changed),
      past.removed > 0 && counted(n_("{count} removed", "{count} removed", past.removed), past.removed)], control);

@@ -42,5 +42,5 @@ export const menuOf = (page) => page.isHq
     ? [["federation", _("Overview")], ["chapters", _("Chapters")], ["members", _("Members")],
        ["days", _("Dues and elections")], ["seats", _("Officers")], ["funding", _("Funding")],
        ["lists", _("Import")], ["settings", _("Settings")]]
-    : [["members", _("Members")], ["lists", _("Import")], ["days", _("Dues")],
+    : [["members", _("Members")], ["lists", _("Import")], ["days", _("Dues and elections")],
        ["seats", _("Officers")], ["federation", _("Federation")], ["settings", _("Settings")]];
