@@ -301,6 +301,22 @@ def test_failing_backups():
     check(causes - set(known) == {"other"}, "a cause of failed backups has no text")
 
 
+def test_a_backup_is_due():
+    """A backup on the same disk is not enough.  The status page still tells the sync state."""
+    with Dated(begins="2031-06-02 12:00") as f:
+        fr = f.join("fr")
+        fr.add(name="Nora Petit")
+        f.pass_to("2031-06-20 12:00")
+        for code in "backup-due", "backup-not-away":
+            check(code in [x["code"] for x in fr.status()["notices"]], fr.status()["notices"])
+            with browser_of(fr) as browser:
+                browser.speak("en")
+                browser.press("Backup due", "#sync a.warn")
+                browser.sees(".status-page .sync", "Up to date")
+                check(not browser.all("#sync .reminders, #banner *"), "the reminder is repeated")
+            fr.ctl("backup", "--due")
+
+
 def test_an_alias_is_not_shown():
     with Dated() as f:
         fr = f.join("fr")
@@ -321,4 +337,4 @@ def test_an_alias_is_not_shown():
 if __name__ == "__main__":
     run(test_every_code_has_a_text, test_refusals_have_causes, test_problems_in_french,
         test_a_stopped_source, test_a_finding_leads_to_its_member, test_failing_backups,
-        test_an_alias_is_not_shown)
+        test_an_alias_is_not_shown, test_a_backup_is_due)

@@ -12,6 +12,8 @@ const CHANGING_MS = 3000; /* for a state that is about to end */
 const CHANGING_POLLS_MAX = 20; /* after that, the state is not about to end */
 const AFTER_CHANGE_MS = 500; /* time for headquarters to confirm a change */
 
+const BACKUP_DUE = ["backup-due", "backup-not-away", "roll-unsaved"]; /* reminders that a backup ends */
+
 const banner = document.getElementById("banner");
 
 let isHq = false;
@@ -65,7 +67,7 @@ function stateOf(summary) {
     const root = problems.find(({ kind }) => ["blocking", "connection", "urgent"].includes(kind));
 
     return { ...root ? stateOfProblem(root) : stateOfSync(summary), summary,
-             reminders: root ? 0 : problems.filter(({ kind }) => kind === "reminders").length };
+             reminders: root ? [] : problems.filter(({ kind }) => kind === "reminders").map(({ code }) => code) };
 }
 
 /* The polled summary has no English texts, so fetch them when they are unfolded. */
@@ -91,11 +93,21 @@ function drawBanner({ tone, text, code, details, failed }) {
     }
 }
 
-function drawHeaderStatus({ tone, word, reminders }) {
-    update(document.getElementById("sync"), el("a", { href: "#/status", class: `sync ${tone}`, title: _("Show the sync status") },
-        el("span", {}, word),
-        reminders > 0 && el("span", { class: "reminders", role: "img", "aria-label": `${_("Needs attention")} (${reminders})` },
-                            number(reminders))));
+/* A green status would tell a reader without a backup that the data is safe. */
+function withBackup(shown) {
+    const others = shown.reminders?.filter((code) => !BACKUP_DUE.includes(code));
+
+    return shown.tone === "good" && others.length < shown.reminders.length
+        ? { tone: "warn", word: _("Backup due"), reminders: others } : shown;
+}
+
+function drawHeaderStatus(shown) {
+    const { tone, word, reminders: { length: count } = [] } = withBackup(shown);
+
+    update(document.getElementById("sync"),
+        el("a", { href: "#/status", class: `sync ${tone}`, title: _("Show the sync status") }, el("span", {}, word),
+           count > 0 && el("span", { class: "reminders", role: "img",
+                                     "aria-label": `${_("Needs attention")} (${count})` }, number(count))));
 }
 
 function schedule(ms) {
