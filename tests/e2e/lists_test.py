@@ -50,6 +50,22 @@ def test_cleaned_addresses():
         check((found["Ana"]["status"], found["Bob"]["status"]) == ("active", "lapsed"), found)
 
 
+def test_end_dates_that_have_passed():
+    """A list that says why its members are lapsed needs no advice on renewals."""
+    def notices(*rows):
+        path = write(f, "a.csv", "name,email,Paid until", *rows)
+        return [x["code"] for x in f.hq.json("import", path, "--apply")["notices"]]
+
+    with Federation() as f:
+        paid = ["Member %d,m%d@x.org,31/12/2099" % (i, i) for i in range(9)]
+        for _ in range(2):
+            check("still-lapsed" not in notices("Ann Bee,a@x.org,31/12/2019", *paid), "a warning")
+        check(members(f.hq)["Ann Bee"]["status"] == "lapsed", members(f.hq))
+        check("still-lapsed" in notices("Ann Bee,a@x.org,", *paid), "a row without a date")
+        f.hq.ctl("members", "edit", members(f.hq)["Member 0"]["id"], "status=lapsed")
+        check("still-lapsed" in notices(*paid), "a row that is paid up")
+
+
 def test_half_a_year_later():
     """The next list of the same people: who has renewed, who is asked about, who only has a name."""
     with Federation() as f:
@@ -265,4 +281,4 @@ if __name__ == "__main__":
          test_one_answer_for_a_couple, test_a_number_and_a_mailbox_of_its_own,
          test_who_unsubscribed_stays_so, test_what_is_asked_for, test_what_was_said_is_remembered,
          test_what_programs_are_told, test_rejects_of_other_columns, test_without_a_terminal,
-         test_in_other_languages)
+         test_in_other_languages, test_end_dates_that_have_passed)

@@ -8,6 +8,7 @@
 #include "client/import/interpret/chapter_column.h"
 #include "client/import/interpret/reading.h"
 #include "client/import/interpret/row_status.h"
+#include "proto/base/date.h"
 #include "proto/members/person.h"
 
 static void count_if(struct row_notes *notes, enum row_note note, bool holds,
@@ -27,6 +28,16 @@ static bool keeps_status(const struct import *import)
            (plan_change_of(&import->plan, status) == NULL &&
             columns_cell(import->file_row, values_source(import->row_values, status)).size ==
                 0);
+}
+
+/* Check whether the row's own end date says why the member is lapsed. */
+static bool has_ended(const struct import *import, const struct csv_row *row)
+{
+    int32_t expires;
+
+    return import->columns.expires != COLUMN_NONE &&
+           date_parse(columns_cell(row, import->columns.expires), &expires) &&
+           expires < import->plan.statuses.today;
 }
 
 static bool replaces_value(const struct plan *plan)
@@ -76,6 +87,7 @@ void row_notes_count(struct row_notes *notes, const struct import *import,
     count_if(notes, ROW_PENDING, status == MEMBER_PENDING, import);
     count_if(notes, ROW_LAPSED,
              status == MEMBER_LAPSED && plan_change_of(plan, columns->expires) == NULL &&
+                 !has_ended(import, row) &&
                  values_status_columns(import->row_values)->payments.count == 0 &&
                  !values_row_status(import->row_values)->unpaid,
              import);
