@@ -1,8 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
 """HQ's list names the chapters that people apply to, and a chapter's list takes them over."""
 
+import base64
 import datetime
+import io
+import pathlib
 import re
+import zipfile
+from xml.etree import ElementTree
 
 from api import api_of, equal
 from applying import approve, begin_applications, linked, members, sign_up
@@ -12,6 +17,7 @@ from import_classes_test import NAMES, codes, give, listed
 from list_server import ListServer, alarms, runs, written
 from mirror_test import load, named, roster, text_of
 from page_server import page_of
+from web_days_test import SHEET, rows_of
 
 MIRROR = ("--apply", "--mode=mirror")
 HIDDEN = re.compile("chapterd:(?!mirrored)")
@@ -95,6 +101,31 @@ def check_hidden(node, api):
         check(not HIDDEN.search(str(reply)), reply)
 
 
+def check_workbooks(hq, de, dc):
+    """A workbook keeps the daemon's columns, but hides them."""
+    def columns(data):
+        header = rows_of(data)[0]
+        with zipfile.ZipFile(io.BytesIO(data)) as package:
+            sheet = ElementTree.fromstring(package.read("xl/worksheets/sheet1.xml"))
+        return header, {header[int(x.get("min")) - 1] for x in sheet.iter(SHEET + "col")
+                        if x.get("hidden")}
+
+    path = pathlib.Path(hq.federation.dir, "members.xlsx")
+    for node, hidden in ((hq, {"answers", "chapterd:mirrored", "home", "hq_version"}),
+                         (de, {"hq_id", "hq_link", "hq_version"})):
+        node.ctl("export", "--for", "excel", "-o", str(path))
+        header = node.ctl("export")[1].splitlines()[0].split(",")
+        equal(columns(path.read_bytes()), (header, hidden))
+        result = node.json("import", str(path))
+        equal((result["same"], codes(result)), (3, []))
+    with page_of(dc) as page:  # of another chapter's members, it sees only hq_link
+        page.enter()
+        member = named(de, NAMES[0])["id"]
+        until(lambda: member in dc.ask("members.find", chapter="de", brief=True)["ids"], True, "dc")
+        answer = page.ask("export", ids=[member], format="excel")[1]
+        equal(columns(base64.b64decode(answer["file"]))[1], {"hq_link", "updated"})
+
+
 def check_guard(hq):
     people = [{name: x[name] for name in ("name", "email", "status", "applies_to")}
               for x in members(hq)]
@@ -137,6 +168,7 @@ def test_the_list_at_hq():
         check_unchanged(de, re.sub("(Ann Abel.*)pending", r"\1active", exports[de]))
         for node in hq, de:
             check_unchanged(node, node.ctl("export")[1])
+        check_workbooks(hq, de, dc)
         layers = de.ask("members.list", chapter="de", own=True)["members"]
         check(not any("name" in x or "email" in x for x in layers), "an export has been copied")
         for node in hq, de:
