@@ -187,5 +187,5 @@ export async function showDay(main, page, when) {
     };
 
     await follow(summary, page, redraw);
-    replace(main, backLink("#/days", titleOfDays(page)), summary, election, tables);
+    replace(main, backLink("#/days", titleOfDays()), summary, election, tables);
 }

@@ -32,8 +32,7 @@ const doubts = {
     past_grace: {
         say: (count) => n_("{count} membership has ended, but is not marked as lapsed.",
                            "{count} memberships have ended, but are not marked as lapsed.", count),
-        remedy: _("Enter the renewals, and then click Mark as lapsed under Members. With a membership year, members"
-          + " lapse without that step."),
+        remedy: _("Enter the renewals, and then click Mark as lapsed under Members."),
     },
     undated: {
         say: (count) => n_("{count} member has no end date.", "{count} members have no end date.", count),

@@ -43,7 +43,8 @@ const lettersIn = (_) => ({
     open: [
         _("{federation} is waiting for your chapter's count of {date}, which it needs for the election."),
         _("Switch on the computer that runs chapterd, and connect it to the internet. It sends the count by itself."),
-        _("Open chapterd, and tell us if the status at the top does not change to \"Up to date\"."),
+        _("Open chapterd, and tell us if the status at the top does not change to \"Up to date\" or"
+          + " \"Backup due\"."),
     ],
     closed: [
         _("{federation} has counted the voters of {date}. Only your chapter has its voter roll, so please send it"
