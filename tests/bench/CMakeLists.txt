@@ -23,6 +23,9 @@ chapterd_register_test(e2e_dry_run_bench "e2e;slow"
 chapterd_register_test(e2e_imports_bench "e2e;slow"
     /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/imports.py ${CMAKE_BINARY_DIR}/bin
     ${CMAKE_BINARY_DIR}/bin --rows 300 --runs 1)
+chapterd_register_test(e2e_counts_bench "e2e;slow"
+    /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/counts.py ${CMAKE_BINARY_DIR}/bin
+    ${CMAKE_BINARY_DIR}/bin --people 200 --runs 1)
 chapterd_register_test(e2e_applications_bench "e2e;slow"
     /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/applications.py --people 1500 --chapters 2)
 chapterd_register_test(e2e_year_bench "e2e;slow"
