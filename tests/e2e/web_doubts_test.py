@@ -75,7 +75,8 @@ def check_voters(browser):
     equal([(row[5], row[7]) for row in rows if row[3] == "Uma"], [("hq", "Chapter fr")])
     with zipfile.ZipFile(io.BytesIO(workbook)) as package:
         sheet = ElementTree.fromstring(package.read("xl/worksheets/sheet1.xml"))
-    equal([column.get("min") for column in sheet.iter(SHEET + "col") if column.get("hidden")], ["6"])
+    hidden = [column.get("min") for column in sheet.iter(SHEET + "col") if column.get("hidden")]
+    equal(hidden, ["6"])
 
 
 def test_an_election_in_january():

@@ -6,7 +6,7 @@ import { notesOfDifferences } from "./day_classes.js";
 import { sayDoubts } from "./day_doubts.js";
 import { drawNotes } from "./day_notes.js";
 import { el, fillText } from "./dom.js";
-import { _, date, number } from "./language.js";
+import { _, date } from "./language.js";
 import { askSeats, contactOf, drawContact } from "./seats.js";
 import { figureColumn, table } from "./table.js";
 
