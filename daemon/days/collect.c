@@ -158,6 +158,8 @@ static enum status count_at_hq(struct node *node, const char *code,
         return status;
     /* A damaged row must not fail the turn, because the event loop has to repair it. */
     status = counting_by_class(node, feed, terms, &entry.record.claimed);
+    if (status == OK)
+        status = counting_past_grace(node, feed, &entry.record);
     if (status != OK && status != STORE_DAMAGED)
         return status;
     entry.record.waiting = status == OK ? breakdown_expired(&entry.record.claimed) : 0;

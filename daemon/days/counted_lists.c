@@ -3,7 +3,8 @@
  *
  *   "counted.2027-07-01.fr.a" -> the entries (50 each) for the chapter's tally
  *   "counted.2027-07-01.fr.d" -> those for HQ's own count of the chapter
- *   "counted.2027-07-01.hq.h" -> the homes (33 each) of HQ's own entries, if it has shares */
+ *   "counted.2027-07-01.hq.h" -> the homes (33 each) of HQ's own entries, if it has shares
+ *   "counted.2027-07-01.hq.s" -> the salt of the tally for which HQ's own list was made */
 #include "daemon/days/counted_lists.h"
 #include "daemon/days/counting.h"
 #include "daemon/days/rolls.h"
@@ -11,7 +12,6 @@
 #include "daemon/gate/trail.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
-#include "daemon/own/year.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/member_scan.h"
@@ -38,9 +38,11 @@ static const char *name_of(int32_t date, const char *code, bool by_hq, char out[
     return out;
 }
 
-static const char *name_of_homes(int32_t date, char out[META_NAME_SIZE])
+enum own_part { OWN_ENTRIES = LEDGER_FIRST, OWN_HOMES = 'h', OWN_SALT = 's' };
+
+static const char *name_of_own(int32_t date, enum own_part part, char out[META_NAME_SIZE])
 {
-    out[strlen(name_of(date, "hq", false, out)) - 1] = 'h';
+    out[strlen(name_of(date, "hq", false, out)) - 1] = (char)part;
     return out;
 }
 
@@ -64,7 +66,8 @@ struct counted_list counted_lists_get(struct node *node, const struct tally *tal
     if (!read_list(node, name_of(tally->date, tally->code, ledger_is_hqs(slot), name), &list))
         (void)read_list(node, name_of(tally->date, tally->code, true, name), &list);
     if (strcmp(tally->code, "hq") == 0 &&
-        store_get_meta(&node->turn->txn, name_of_homes(tally->date, name), &homes) == OK &&
+        store_get_meta(&node->turn->txn, name_of_own(tally->date, OWN_HOMES, name), &homes) ==
+            OK &&
         homes.size == list.count * sizeof *list.homes)
         list.homes = (const void *)homes.data;
     return list;
@@ -95,7 +98,6 @@ struct making {
     const struct node *node;
     const struct day_terms *terms;
     const struct tally_record *record;
-    int32_t grace_days;
     bool has_opening;        /* HQ has a list of this chapter from the opening of the date */
     bool opening_is_exact;   /* that list is of the state that the chapter counted */
     uint64_t until;          /* the marks cover the changes up to this one; 0: there are none */
@@ -202,7 +204,6 @@ static enum status add_present(void *context, const struct counted_member *membe
 {
     struct making *making = context;
     int32_t joined = 0;
-    int32_t expires;
 
     if (!member->counts)
         return OK;
@@ -214,8 +215,7 @@ static enum status add_present(void *context, const struct counted_member *membe
         entry.flags |= ENTRY_VOTES;
     if (member->expired)
         entry.flags |= ENTRY_EXPIRED;
-    if (date_parse(history_text(member->values, "expires"), &expires) &&
-        expires + making->grace_days < making->terms->date)
+    if (member->past_grace)
         entry.flags |= ENTRY_PAST_GRACE;
     if (member->home_has_end)
         entry.flags &= (uint8_t)~ENTRY_UNDATED;
@@ -270,20 +270,28 @@ static enum status add_former(struct node *node, uint32_t feed, struct counted_l
     return member_scan_result(&scan);
 }
 
-static enum status make(struct node *node, const struct day *day, uint32_t feed,
-                        const struct tally_record *record, bool by_hq, uint64_t *work)
+enum occasion {
+    WITH_DRAFT,    /* HQ's own list, in the turn that chooses the shares */
+    FOR_TALLY,     /* later, so the members may have changed since */
+    FOR_HQS_COUNT, /* for HQ's own count of a chapter */
+};
+
+static enum status make(struct node *node, const struct day_terms *terms, uint32_t feed,
+                        const struct tally_record *record, enum occasion occasion,
+                        uint64_t *work)
 {
+    const bool by_hq = occasion == FOR_HQS_COUNT;
     CLEANUP(making_done)
     struct making making = { .node = node,
-                             .terms = &day->result.terms,
+                             .terms = terms,
                              .record = record,
-                             .grace_days = year_grace(year_of_feed(node, feed)),
                              .has_homes = record->shares.exists && feed == node->feeds->own };
     const struct tally *tally = &record->tally;
     const struct counting counting = { .feed = feed,
                                        .date = tally->date,
                                        .homes_on = making.has_homes ? tally->date : 0,
-                                       .finds_doubts = making.has_homes };
+                                       .finds_doubts =
+                                           making.has_homes && occasion == WITH_DRAFT };
     struct counted_list opening;
     struct ledger_entry hqs;
     char name[META_NAME_SIZE];
@@ -311,10 +319,22 @@ static enum status make(struct node *node, const struct day *day, uint32_t feed,
         (status = add_former(node, feed, opening, &making)) != OK)
         return status == STORE_DAMAGED ? OK : status;
     *work += making.entries.size / sizeof(struct counted_entry);
-    if (making.has_homes &&
-        (status = put_list(node, name_of_homes(tally->date, name), &making.homes)) != OK)
+    if (making.has_homes && (status = put_list(node, name_of_own(tally->date, OWN_HOMES, name),
+                                               &making.homes)) != OK)
         return status;
     return put_list(node, name_of(tally->date, tally->code, by_hq, name), &making.entries);
+}
+
+/* A restored HQ may have counted again before the tally that it really signed came back. */
+static bool is_of_another_draft(struct node *node, const struct tally_record *record)
+{
+    char name[META_NAME_SIZE];
+    struct slice salt;
+
+    return strcmp(record->tally.code, "hq") == 0 &&
+           store_get_meta(&node->turn->txn, name_of_own(record->tally.date, OWN_SALT, name),
+                          &salt) == OK &&
+           !slice_equal(salt, slice_of(record->salt, SALT_SIZE));
 }
 
 enum status counted_lists_make(struct node *node, const struct day *day, size_t index,
@@ -334,15 +354,49 @@ enum status counted_lists_make(struct node *node, const struct day *day, size_t 
     const char *code = day->tallies[index].code;
     const uint32_t feed = feeds_find(node, code);
 
+    if (is_of_another_draft(node, &entry.record)) {
+        const enum status status =
+            turn_write(node) == NULL ? node->turn->error : counted_lists_forget_own(node, date);
+
+        if (status != OK)
+            return status;
+    }
     if (!read_list(node, name_of(date, code, ledger_is_hqs(slot), name), &list))
-        return feed == NO_PEER
-                   ? OK
-                   : make(node, day, feed, &entry.record, ledger_is_hqs(slot), work);
+        return feed == NO_PEER ? OK
+                               : make(node, &day->result.terms, feed, &entry.record,
+                                      ledger_is_hqs(slot) ? FOR_HQS_COUNT : FOR_TALLY, work);
     if (!day->closed ||
         !read_list(node, name_of(date, code, !ledger_is_hqs(slot), name), &list))
         return OK;
     return turn_write(node) == NULL ? node->turn->error
                                     : store_delete_meta(&node->turn->txn, name);
+}
+
+enum status counted_lists_make_own(struct node *node, const struct day_terms *terms,
+                                   const struct tally_record *record)
+{
+    char name[META_NAME_SIZE];
+    uint64_t work = 0;
+
+    if (!node->self->is_hq || terms->purpose == FOR_NOTHING)
+        return OK;
+    const enum status status =
+        store_put_meta(&node->turn->txn, name_of_own(terms->date, OWN_SALT, name),
+                       slice_of(record->salt, SALT_SIZE));
+
+    return status == OK ? make(node, terms, node->feeds->own, record, WITH_DRAFT, &work)
+                        : status;
+}
+
+enum status counted_lists_forget_own(struct node *node, int32_t date)
+{
+    static const enum own_part parts[] = { OWN_ENTRIES, OWN_HOMES, OWN_SALT };
+    char name[META_NAME_SIZE];
+    enum status status = OK;
+
+    for (size_t i = 0; i < COUNT_OF(parts) && status == OK; i++)
+        status = store_delete_meta(&node->turn->txn, name_of_own(date, parts[i], name));
+    return status;
 }
 
 /* --- later changes ------------------------------------------------------------------------ */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* counted_lists.h - Remember at HQ whom each chapter counted on a declared date (R23.37).
  *
- * A list has no names or addresses.  collect.c makes it from HQ's copy of the chapter, and the
- * federation's list of voters and the review before closing read it. */
+ * A list has no names or addresses.  collect.c makes it from HQ's copy of the chapter, and
+ * draft.c makes HQ's own.  The federation's list of voters and the review before closing read it. */
 #ifndef CHAPTERD_DAYS_COUNTED_LISTS_H
 #define CHAPTERD_DAYS_COUNTED_LISTS_H
 
@@ -45,6 +45,11 @@ struct counted_list {
  * Adds the rows that were read to `*work`. */
 enum status counted_lists_make(struct node *node, const struct day *day, size_t index,
                                uint64_t *work) MUST_CHECK;
+/* HQ: Make its own list together with its draft, so that the homes are those of the shares. */
+enum status counted_lists_make_own(struct node *node, const struct day_terms *terms,
+                                   const struct tally_record *record) MUST_CHECK;
+/* Delete that list if the draft is not used.  The turn must already be writing. */
+enum status counted_lists_forget_own(struct node *node, int32_t date) MUST_CHECK;
 /* Get the list for a tally.  It is empty if there is none. */
 struct counted_list counted_lists_get(struct node *node, const struct tally *tally,
                                       enum ledger_slot slot);

@@ -18,6 +18,7 @@
 #include "proto/base/date.h"
 #include "proto/bug.h"
 #include "proto/members/life.h"
+#include "proto/members/tally.h"
 
 #include <stdlib.h>
 
@@ -230,8 +231,7 @@ static void find_home(const struct walk *walk, const struct change *record,
     if (other == NULL && member_index_key(BY_HASH, values, key))
         other = id_table_next(&walk->unlinked, key, NULL);
     if (other != NULL) {
-        member->doubt = DOUBT_TWICE;
-        member->doubted_in = (const char *)other->id;
+        member->also_in = (const char *)other->id;
         return;
     }
     (void)link_facts_named(walk->node, values[TIER_HQ], &named);
@@ -268,16 +268,40 @@ static bool has_just_applied(const struct walk *walk, struct slice value, const 
            applied_s >= (uint64_t)date_midnight(walk->counting->date - ANSWER_DAYS);
 }
 
+/* Check whether the record names a chapter that is gone, and that no other has taken over. */
+static bool names_revoked_chapter(const struct node *node, struct slice value)
+{
+    struct applies_to stored;
+
+    if (application_version(value) == 0 ||
+        applies_to_parse(mp_map_text(value, APPLIES_TO_FIELD), &stored) != OK)
+        return false;
+    for (size_t i = 0; i < stored.count; i++) {
+        const struct roster_node *place = roster_find(node, stored.codes[i]);
+
+        if (place != NULL && place->entry.state == CHAPTER_REVOKED &&
+            place->entry.into[0] == '\0' && !place->entry.is_group)
+            return true;
+    }
+    return false;
+}
+
 /* It is normal to have no home while an application is new, or after not paying the chapter's
  * own fee, which is the only way to be lapsed at a chapter while active at HQ. */
 static void find_doubt(const struct walk *walk, const struct change *record,
                        const struct slice values[TIERS_ALL], struct counted_member *member)
 {
     const struct slice answers = mp_map_text(values[TIER_HQ], ANSWERS_FIELD);
+    const struct id_entry *ended_link = id_table_next(&walk->unlinked, record->id, NULL);
     const char *first = NULL;
     bool is_normal = member->home != NO_PEER;
     struct applies_to named;
 
+    if (ended_link != NULL) {
+        member->doubt = DOUBT_TWICE;
+        member->doubted_in = (const char *)ended_link->id;
+        return;
+    }
     (void)link_facts_named(walk->node, values[TIER_HQ], &named);
     for (size_t i = 0; i < named.count; i++) {
         const uint32_t feed = feeds_find(walk->node, named.codes[i]);
@@ -301,6 +325,8 @@ static void find_doubt(const struct walk *walk, const struct change *record,
         if (first == NULL)
             first = code;
     }
+    if (first == NULL && !is_normal && names_revoked_chapter(walk->node, values[TIER_HQ]))
+        first = walk->node->self->code;
     if (first != NULL && !is_normal) {
         member->doubt = DOUBT_HOMELESS;
         member->doubted_in = first;
@@ -313,6 +339,7 @@ enum status counting_walk(struct node *node, const struct counting *counting,
                           counting_visit *visit, void *context)
 {
     CLEANUP(member_scan_close) struct member_scan scan = member_scan_feed(node, counting->feed);
+    const int32_t grace_days = year_grace(year_of_feed(node, counting->feed));
     struct walk walk = { .node = node, .counting = counting };
 
     /* Go backward, because a table returns its newest entry first. */
@@ -342,9 +369,11 @@ enum status counting_walk(struct node *node, const struct counting *counting,
             .paid_home = NO_PEER
         };
 
+        member.past_grace =
+            member.expired && ends_before(values, "expires", counting->date - grace_days);
         if (counting->homes_on != 0)
             find_home(&walk, &scan.row, values, &member);
-        if (counting->finds_doubts && member.doubt == DOUBT_NONE)
+        if (counting->finds_doubts)
             find_doubt(&walk, &scan.row, values, &member);
         scan.status = visit(context, &member);
     }
@@ -429,6 +458,25 @@ enum status counting_by_class(struct node *node, uint32_t feed, const struct day
                               struct breakdown *out)
 {
     return add_up(node, feed, terms, 0, (struct sums){ out, NULL, 0 });
+}
+
+static enum status add_past_grace(void *context, const struct counted_member *member)
+{
+    uint64_t *count = context;
+
+    *count += member->counts && member->past_grace;
+    return OK;
+}
+
+enum status counting_past_grace(struct node *node, uint32_t feed, struct tally_record *record)
+{
+    const struct counting counting = { .feed = feed, .date = record->tally.date };
+
+    record->past_grace = 0;
+    record->has_past_grace = breakdown_sum(&record->claimed, HQ_LINK_NONE, NULL).expired != 0;
+    return record->has_past_grace
+               ? counting_walk(node, &counting, add_past_grace, &record->past_grace)
+               : OK;
 }
 
 enum status counting_estimate(struct node *node, uint32_t feed, const struct day_terms *terms,

@@ -9,6 +9,7 @@
 #include "proto/members/breakdown.h"
 
 struct node;
+struct tally_record;
 
 struct counting {
     uint32_t feed;
@@ -17,7 +18,7 @@ struct counting {
     /* For HQ's own feed: find the homes among the chapters' members as they are on this day,
      * which is `date` except in an estimate.  0: find no homes. */
     int32_t homes_on;
-    bool finds_doubts; /* also look for DOUBT_SIMILAR and DOUBT_HOMELESS */
+    bool finds_doubts; /* this needs `homes_on` */
 };
 
 /* Why somebody should look at a counted member.  The values are stored. */
@@ -25,7 +26,7 @@ enum doubt {
     DOUBT_NONE,
     DOUBT_TWICE,      /* another record of the person is counted too */
     DOUBT_SIMILAR,    /* the person waits at a chapter that counts somebody much like them */
-    DOUBT_HOMELESS,   /* the person belongs to none of the chapters that HQ's record names */
+    DOUBT_HOMELESS,   /* HQ's record names chapters, but none of them is the home */
     DOUBT_PAST_GRACE, /* the lapse waits for confirmation */
     DOUBT_UNDATED,    /* neither an end date nor "for life" says that the member is paid up */
     DOUBT_COUNT
@@ -40,11 +41,14 @@ struct counted_member {
     enum hq_link link;
     bool counts; /* otherwise HQ's record of the person counts and votes instead */
     const struct member_class *member_class; /* NULL if none, or if this node cannot see it */
-    bool expired; /* this node holds an end date, and it is before the count date */
+    bool expired;    /* this node holds an end date, and it is before the count date */
+    bool past_grace; /* so is the end of the grace period */
     /* The rest needs `homes_on`. */
-    uint32_t home;      /* the feed that is billed, or NO_PEER */
-    uint32_t paid_home; /* the same among the chapters whose own fee is paid */
-    bool home_has_end;  /* the member at home has an end date, or is one for life */
+    uint32_t home;       /* the feed that is billed, or NO_PEER */
+    uint32_t paid_home;  /* the same among the chapters whose own fee is paid */
+    bool home_has_end;   /* the member at home has an end date, or is one for life */
+    const char *also_in; /* a chapter that counts the person too, or NULL */
+    /* The rest needs `finds_doubts`. */
     enum doubt doubt;
     const char *doubted_in; /* the code of the chapter that the doubt is about */
 };
@@ -70,7 +74,10 @@ bool counting_add_classes(struct classes *classes, const struct classes *declare
  * After a failure, `out->known` is false. */
 enum status counting_by_class(struct node *node, uint32_t feed, const struct day_terms *terms,
                               struct breakdown *out) MUST_CHECK;
-/* Do the same, but let a linked member expire with HQ's record too, as in a share. */
+/* Complete a tally that has its breakdown with the number of members past their grace period. */
+enum status counting_past_grace(struct node *node, uint32_t feed,
+                                struct tally_record *record) MUST_CHECK;
+/* Count like counting_by_class(), but let a linked member expire with HQ's record too, as in a share. */
 enum status counting_estimate(struct node *node, uint32_t feed, const struct day_terms *terms,
                               struct breakdown *out) MUST_CHECK;
 /* HQ: Count its own feed by class, and encode the shares.  `out_shares` starts as zeros, and

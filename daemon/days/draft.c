@@ -5,6 +5,7 @@
 #include "daemon/days/draft.h"
 #include "chapterd/status.h"
 #include "daemon/days/compare.h"
+#include "daemon/days/counted_lists.h"
 #include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/publish.h"
@@ -279,7 +280,9 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
         (status = compare_count(node, node->feeds->own, date, &record)) != OK ||
         (status = ledger_get_day(node, date, &held)) != OK ||
         (status = find_moment(node, &record.tally)) != OK ||
-        (status = add_breakdown(node, &held.day.result.terms, &record)) != OK)
+        (status = add_breakdown(node, &held.day.result.terms, &record)) != OK ||
+        (status = counting_past_grace(node, node->feeds->own, &record)) != OK ||
+        (status = counted_lists_make_own(node, &held.day.result.terms, &record)) != OK)
         return status;
     if (record.tally.at > at_most_s)
         record.tally.at = at_most_s;
@@ -439,7 +442,10 @@ enum status draft_sweep(struct node *node, struct draft_swept *out)
                       name + strlen(META_DRAFT));
         if (turn_write(node) == NULL)
             return node->turn->error;
+        const bool is_opened = calendar_is_opened(calendar_of(node), date);
+
         if ((status = store_delete_meta(&node->turn->txn, name)) != OK ||
+            (!is_opened && (status = counted_lists_forget_own(node, date)) != OK) ||
             (status = early_forget(node, date)) != OK ||
             (fate == FATE_WITHDRAWN && (status = rolls_forget(node, date)) != OK))
             return status;

@@ -151,10 +151,27 @@ static enum status find_removed(struct node *node, uint32_t feed, const struct i
     return member_scan_result(&scan);
 }
 
-static size_t home_of(const struct day *day, size_t index, struct counted_list list, size_t at)
+/* An older version noted only whether HQ's member had a home.  The present one must do. */
+static void read_present_home(struct node *node, const struct counted_entry *entry,
+                              char out[CODE_SIZE])
 {
-    const size_t home =
-        list.homes != NULL ? ledger_index_of(day, list.homes[at].home) : day->result.count;
+    struct change record;
+
+    if (!(entry->flags & ENTRY_UNBILLED) &&
+        typed_records_get(node, node->feeds->own, RECORD_MEMBER, entry->id, &record))
+        (void)slice_copy_text(mp_map_text(record.value[TIER_HQ], HOME_FIELD), out, CODE_SIZE);
+}
+
+static size_t home_of(struct node *node, const struct day *day, size_t index,
+                      struct counted_list list, size_t at)
+{
+    char code[CODE_SIZE] = "";
+
+    if (list.homes != NULL)
+        memcpy(code, list.homes[at].home, CODE_SIZE - 1);
+    else if (strcmp(day->tallies[index].code, "hq") == 0)
+        read_present_home(node, &list.entries[at], code);
+    const size_t home = ledger_index_of(day, code);
 
     return home < day->result.count ? home : index;
 }
@@ -192,8 +209,9 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
         for (size_t at = 0; at < list.count && !lacks_dates; at++) {
             chapter->uncertain += (list.entries[at].flags & ENTRY_UNCERTAIN) != 0;
             if ((list.entries[at].flags & ENTRY_VOTES) &&
-                (status = add_voter(node, feed, &list.entries[at], home_of(day, i, list, at),
-                                    &seen, chapter, out)) != OK)
+                (status = add_voter(node, feed, &list.entries[at],
+                                    home_of(node, day, i, list, at), &seen, chapter, out)) !=
+                    OK)
                 return status;
         }
     }

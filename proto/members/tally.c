@@ -245,6 +245,8 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
     }
     if (record->stale_list)
         mp_write_key_uint(writer, "list_read", record->list_read_s);
+    if (record->has_past_grace)
+        mp_write_key_uint(writer, "past_grace", record->past_grace);
     if (record->private_dates)
         mp_write_key_bool(writer, "private_dates", true);
     if (record->open_question)
@@ -283,6 +285,7 @@ enum status tally_record_read(struct slice value, struct tally_record *out)
         return INVALID;
     out->breakdown = binary_of(value, "breakdown");
     (void)breakdown_read(out->breakdown, out->envelope, out->tally.active, &out->claimed);
+    out->has_past_grace = mp_map_get_uint(value, "past_grace", &out->past_grace);
     out->private_dates = mp_map_get(value, "private_dates").size != 0;
     out->open_question = mp_map_get(value, "question").size != 0;
     out->stale_list = mp_map_get_uint(value, "list_read", &out->list_read_s);

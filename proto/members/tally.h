@@ -58,6 +58,8 @@ struct tally_record {
     uint8_t salt[SALT_SIZE];
     /* expired members still counted as active, in grace or awaiting confirmation */
     uint64_t waiting;
+    bool has_past_grace; /* an older version does not give the next number */
+    uint64_t past_grace; /* the expired, unlinked members whose grace period was over */
     /* The signature has not been verified.  Take figures from tally_breakdown() instead. */
     struct breakdown claimed;
     struct shares_id shares; /* in HQ's own tally */

@@ -123,6 +123,8 @@ static void a_tally_of_all_countries_is_one_record(void **state)
     record->waiting = 7;
     record->open_question = true;
     record->private_dates = true;
+    record->has_past_grace = true;
+    record->past_grace = 5;
     record->chapters = slice_of_text("\x91\xa2hq");
     mp_writer_init(&writer, value, sizeof value);
     tally_record_write(&writer, record, made.keys[0]);
@@ -132,6 +134,8 @@ static void a_tally_of_all_countries_is_one_record(void **state)
     assert_int_equal(read.waiting, 7);
     assert_true(read.open_question);
     assert_true(read.private_dates);
+    assert_true(read.has_past_grace);
+    assert_int_equal(read.past_grace, 5);
 }
 
 static enum status write_and_read(struct day *out)

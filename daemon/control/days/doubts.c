@@ -17,14 +17,14 @@ struct search {
         struct counted_list list;
         bool needs_dates;
     } participants[ORIGINS_MAX];
-    struct id_table at_chapters; /* the hash of a name and address -> a chapter that has it */
-    struct id_table seen;        /* the same, for the entries that have been judged */
+    struct id_table records; /* the hash of a name and address -> each list that has it */
+    struct id_table first;   /* the same -> the list whose record is not in doubt */
 };
 
 static void search_done(struct search *search)
 {
-    id_table_done(&search->at_chapters);
-    id_table_done(&search->seen);
+    id_table_done(&search->records);
+    id_table_done(&search->first);
 }
 
 const char *doubt_name(enum doubt doubt)
@@ -59,30 +59,70 @@ static enum status read_list(struct search *search, size_t index)
     if (ledger_get_counting(search->node, search->day, index, &tally, &slot) != OK)
         return OK;
     const struct counted_list list = counted_lists_get(search->node, &tally.record.tally, slot);
-    const bool hides_dates =
-        tally.record.private_dates || counted_lists_lacks_dates(list, &tally.record);
+    /* HQ's own count of a chapter cannot tell whether the end dates are private. */
+    const bool hides_dates = ledger_is_hqs(slot) || tally.record.private_dates ||
+                             counted_lists_lacks_dates(list, &tally.record);
 
     participant->list = list;
     participant->needs_dates =
         search->day->result.terms.paid_up && (index == search->hq || !hides_dates);
-    for (size_t at = 0; index != search->hq && at < list.count && status == OK; at++)
+    for (size_t at = 0; at < list.count && status == OK; at++)
         if (can_repeat(search, &list.entries[at]))
-            status = id_table_add(&search->at_chapters, list.entries[at].person,
+            status = id_table_add(&search->records, list.entries[at].person,
                                   (const uint8_t *)search->day->tallies[index].code);
     return status;
 }
 
-/* The first record of a person is not in doubt, and neither is one that HQ has accepted. */
+static bool has_several(const struct search *search, const struct counted_entry *entry)
+{
+    const struct id_entry *one = id_table_next(&search->records, entry->person, NULL);
+
+    return one != NULL && id_table_next(&search->records, entry->person, one) != NULL;
+}
+
+static enum status note_first(struct search *search, const struct counted_entry *entry,
+                              const char *code)
+{
+    return id_table_next(&search->first, entry->person, NULL) != NULL
+               ? OK
+               : id_table_add(&search->first, entry->person, (const uint8_t *)code);
+}
+
+/* The records that HQ has accepted come first, so that any other is the repeated one. */
+static enum status note_accepted(struct search *search, size_t index)
+{
+    const struct counted_list list = search->participants[index].list;
+    const char *code = search->day->tallies[index].code;
+    enum status status = OK;
+
+    for (size_t at = 0; at < list.count && status == OK; at++) {
+        const struct counted_entry *entry = &list.entries[at];
+
+        if (can_repeat(search, entry) && has_several(search, entry) &&
+            dupes_is_kept(search->node, code, entry->id))
+            status = note_first(search, entry, code);
+    }
+    return status;
+}
+
 static bool is_repeated(const struct search *search, struct doubted *doubted)
 {
     const struct counted_entry *entry = doubted->entry;
-    const struct id_entry *first = id_table_next(&search->seen, entry->person, NULL);
+    const struct id_entry *first = id_table_next(&search->first, entry->person, NULL);
 
-    if (first == NULL || !can_repeat(search, entry) ||
-        dupes_is_kept(search->node, doubted->counted_in, entry->id))
+    if (first == NULL || !can_repeat(search, entry))
+        return false;
+    const char *also_in = (const char *)first->id;
+    const bool is_in_two_chapters =
+        strcmp(also_in, doubted->counted_in) != 0 && strcmp(also_in, "hq") != 0;
+
+    /* A firm or an affiliate may well belong to several chapters. */
+    if (entry->kind != KIND_INDIVIDUAL && is_in_two_chapters)
+        return false;
+    if (dupes_is_kept(search->node, doubted->counted_in, entry->id))
         return false;
     doubted->doubt = DOUBT_TWICE;
-    doubted->also_in = (const char *)first->id;
+    doubted->also_in = also_in;
     return true;
 }
 
@@ -94,9 +134,8 @@ static bool is_doubted_at_home(const struct search *search, const struct counted
 
     if (home->doubt == DOUBT_NONE || home->doubt >= DOUBT_COUNT || !takes_part(search, entry))
         return false;
-    /* The chapter's entry of the same name and address stands for this doubt. */
-    if (home->doubt == DOUBT_TWICE &&
-        id_table_next(&search->at_chapters, entry->person, NULL) != NULL)
+    /* The repeated record of the same name and address stands for this doubt. */
+    if (has_several(search, entry))
         return false;
     const size_t row = ledger_index_of(search->day, home->doubted_in);
 
@@ -146,10 +185,8 @@ static enum status walk_list(struct search *search, size_t index, doubts_visit *
         if (doubted.doubt != DOUBT_NONE)
             status = visit(context, &doubted);
         if (status == OK && doubted.doubt != DOUBT_PAST_GRACE &&
-            can_repeat(search, doubted.entry) &&
-            id_table_next(&search->seen, doubted.entry->person, NULL) == NULL)
-            status = id_table_add(&search->seen, doubted.entry->person,
-                                  (const uint8_t *)doubted.counted_in);
+            can_repeat(search, doubted.entry) && has_several(search, doubted.entry))
+            status = note_first(search, doubted.entry, doubted.counted_in);
     }
     return status;
 }
@@ -165,6 +202,8 @@ enum status doubts_walk(struct node *node, const struct day *day, doubts_visit *
         return OK;
     for (size_t i = 0; i < day->result.count && status == OK; i++)
         status = read_list(&search, i);
+    for (size_t i = 0; i < day->result.count && status == OK; i++)
+        status = note_accepted(&search, i);
     /* HQ comes first, so that a chapter's record is the repeated one. */
     if (status == OK)
         status = walk_list(&search, search.hq, visit, context);

@@ -32,13 +32,14 @@ struct row {
     const char *code;
     const char *reasons[9];
     size_t reason_count;
-    bool doubts_all;     /* a reason puts all the chapter's members in doubt */
-    bool doubts_expired; /* the tally has put all its expired members in doubt */
+    bool doubts_all;    /* a reason puts all the chapter's members in doubt */
+    bool tally_decides; /* the members past their grace period come from the tally */
     uint64_t list_read_s;
     uint64_t expired;
     uint64_t doubts[DOUBT_COUNT];
     uint64_t named; /* the people among those whom HQ can list */
     bool has_figures;
+    bool lacks_amount;     /* some members in doubt may have dues that this node cannot tell */
     uint64_t unbilled;     /* the members in doubt who have no dues */
     struct breakdown dues; /* the others */
 };
@@ -142,36 +143,67 @@ static void add_reasons(const struct review *review, const struct tally_record *
         (void)day_classes_difference(record->claimed, hqs, terms->paid_up, &row->dues);
 }
 
-/* Without a grace period, the tally alone shows whose lapse waits for confirmation.  HQ's
- * members have their dues in the shares, so its list is better. */
-static void add_expired(const struct review *review, const struct tally_record *record,
-                        enum ledger_slot slot, struct row *row)
+/* Count the members whose lapse waits.  `listed` is their number in HQ's list.  For the tally
+ * of an older version, that and today's setting are all that this node knows. */
+static uint64_t count_past_grace(struct node *node, const struct tally_record *record,
+                                 uint64_t listed)
 {
-    struct node *node = review->node;
-    const uint32_t feed = feeds_find(node, row->code);
-    const bool is_billed = bill_applies_to(row->code);
-    struct breakdown expired = { .count = 0 };
+    const uint32_t feed = feeds_find(node, record->tally.code);
+    const uint64_t expired = day_expired_members(record);
+    uint64_t count = listed;
 
-    if (feed == NO_PEER || year_grace(year_of_feed(node, feed)) != 0)
-        return;
-    if (!is_billed && counted_lists_get(node, &record->tally, slot).count != 0)
-        return;
-    row->doubts_expired = true;
-    row->doubts[DOUBT_PAST_GRACE] = day_expired_members(record);
-    if (row->doubts_all)
-        return;
-    if (!is_billed || !record->claimed.known) {
-        row->unbilled += day_expired_members(record);
-        return;
+    if (record->has_past_grace)
+        count = record->past_grace;
+    else if (feed != NO_PEER && year_grace(year_of_feed(node, feed)) == 0)
+        count = expired;
+    return count < expired ? count : expired;
+}
+
+/* Return the classes and kinds of the members whose lapse waits.  The tally has them only if
+ * these are all its expired members. */
+static struct breakdown divide_past_grace(const struct tally_record *record, uint64_t count)
+{
+    struct breakdown waiting = { .count = 0 };
+
+    if (count != day_expired_members(record)) {
+        breakdown_line_of(&waiting, "")->active[KIND_INDIVIDUAL - 1] = (uint32_t)count;
+        return waiting;
     }
     for (size_t i = 0; i < record->claimed.count; i++) {
         const struct breakdown_line *line = &record->claimed.lines[i];
 
         for (int kind = 0; kind < KINDS; kind++)
-            breakdown_line_of(&expired, line->name)->active[kind] =
+            breakdown_line_of(&waiting, line->name)->active[kind] =
                 breakdown_line_part(line, kind, HQ_LINK_NONE).expired;
     }
-    row->has_figures &= breakdown_add(&row->dues, &expired);
+    return waiting;
+}
+
+/* Take the members whose lapse waits from the tally, unless HQ's list has them all. */
+static void add_past_grace(const struct review *review, const struct tally_record *record,
+                           enum ledger_slot slot, struct row *row)
+{
+    const struct counted_list list = counted_lists_get(review->node, &record->tally, slot);
+    uint64_t listed = 0;
+
+    for (size_t i = 0; i < list.count; i++)
+        listed += (list.entries[i].flags & ENTRY_PAST_GRACE) != 0;
+    const uint64_t count = count_past_grace(review->node, record, listed);
+
+    if (listed == count)
+        return;
+    row->tally_decides = true;
+    row->doubts[DOUBT_PAST_GRACE] = count;
+    if (row->doubts_all)
+        return;
+    if (!bill_applies_to(row->code) || !record->claimed.known) {
+        row->unbilled += count;
+        row->lacks_amount = record->shares.exists;
+        return;
+    }
+    const struct breakdown waiting = divide_past_grace(record, count);
+
+    row->has_figures &= breakdown_add(&row->dues, &waiting);
 }
 
 static void review_tally(const struct review *review, size_t index, const char *problem)
@@ -193,7 +225,7 @@ static void review_tally(const struct review *review, size_t index, const char *
     row->has_figures = share_apply(shares, row->code, paid_up, &billed);
     row->expired = day_expired_at_home(review->node, day, &entry, slot, review->homes);
     add_reasons(review, &entry.record, slot, row);
-    add_expired(review, &entry.record, slot, row);
+    add_past_grace(review, &entry.record, slot, row);
     if (!row->doubts_all)
         return;
     if (!bill_applies_to(row->code)) { /* HQ's members have dues only if they have a home */
@@ -218,7 +250,7 @@ static enum status add_doubted(void *context, const struct doubted *doubted)
     const bool is_in_tally = doubted->doubt != DOUBT_HOMELESS;
 
     row->named++;
-    if (doubted->doubt == DOUBT_PAST_GRACE && row->doubts_expired)
+    if (doubted->doubt == DOUBT_PAST_GRACE && row->tally_decides)
         return OK;
     row->doubts[doubted->doubt]++;
     if (row->doubts_all && is_in_tally)
@@ -263,8 +295,8 @@ static struct finding finding_of(const struct day *day, const struct row *row)
 
     return (struct finding){ .row = row,
                              .members = row->unbilled + kinds_sum(bill.billed),
-                             .has_amount =
-                                 row->has_figures && is_computed && terms.currency[0] != '\0',
+                             .has_amount = row->has_figures && !row->lacks_amount &&
+                                           is_computed && terms.currency[0] != '\0',
                              .amount = has_dues ? bill.amount : 0 };
 }
 
@@ -337,12 +369,12 @@ static enum status list_twice(void *context, const struct counted_member *member
 {
     struct listing *twice = context;
 
-    if (member->doubt != DOUBT_TWICE || twice->count == TWICE_MAX)
+    if (member->also_in == NULL || twice->count == TWICE_MAX)
         return OK;
     struct mp_writer *writer = listing_add(twice);
 
     mp_write_map(writer, 2);
-    mp_write_key_text(writer, "chapter", member->doubted_in);
+    mp_write_key_text(writer, "chapter", member->also_in);
     value_write_key_uuid(writer, "id", member->id);
     return OK;
 }
