@@ -3,12 +3,15 @@
 
 A healthy federation has no row, and each fault gives exactly one."""
 
+import os
+
 from applying import approve, becomes, linked, sign_up
 from counts_test import says
 from dated import Dated
 from days_test import equal, fill, refused
 from federation import MENDED, check, main, need_descriptors
 from homes_test import join
+from hq_restore_test import recover, restore
 from size_test import REAL, chapter_codes
 from voters_test import PAID, UNPAID, add, settle
 
@@ -53,7 +56,6 @@ def live_normally(f, chapters):
             add(chapter, code + "-student", member_class="student")
     first, second, third, private = chapters[:4]
     private.ctl("tiers", "set", "expires=chapter")
-    private.ctl("members", "year", "grace_days=none")
     add(first, "Spouse", email=first.code + "-paid@example.org")
     add(first, "Namesake", email="one@example.org")
     add(second, "Namesake", email="other@example.org")
@@ -67,11 +69,15 @@ def live_normally(f, chapters):
     # This chapter charges its own fee, so HQ's records need no end date.
     third.ctl("members", "year", "fee=chapter")
     for name, end in ("Kai", "2032-12-31"), ("Lea", "life"):
-        third.ctl("members", "edit", approve(third, sign_up(hq, name, third.code)),
-                  "expires=" + end)
+        person = sign_up(hq, name, third.code)
+        hq.ctl("members", "edit", person, "expires=")
+        third.ctl("members", "edit", approve(third, person), "expires=" + end)
     third.ctl("members", "edit", approve(third, sign_up(hq, "Max", third.code, **PAID)),
               "status=lapsed")
     linked(first, sign_up(hq, "Newcomer", first.code, **PAID), status="pending")
+    add(second, "Newcomer", email="namesake@example.org")
+    for chapter in first, second:
+        add(chapter, "Acme", kind="organization")
     f.hq_has_all(60)
     hq.ctl("members", "dupes", "keep", both)
 
@@ -84,17 +90,19 @@ def check_healthy(size):
         group = f.join("youth", token=f.invite("youth", "--type", "group"))
         declare(f)
         live_normally(f, [f.nodes[code] for code in codes])
-        sign_up(f.hq, "Young", "youth", **PAID)
+        approve(group, sign_up(f.hq, "Young", "youth", **PAID))
         add(group, codes[0] + "-paid")
         f.agree(60)
         f.hq_has_all(60)
         for date in DUES, ELECTION:
             day = count(f, date)
-            equal((len(day["chapters"]), day["members_expired"]), (size + 1, size))
+            equal((len(day["chapters"]), day["members_expired"]), (size + 1, size + 1))
             equal(table(day), {})
             equal(table(f.signed(date, at=f.nodes[codes[0]])), {})
             equal(people(f.hq, date), [])
             says(f.hq, ["days", "close", date, "--dry-run"], "No chapter needs a look.")
+        f.hq.ctl("members", "year", "grace_days=none")  # this does not change a past date
+        equal(table(f.hq.json("days", "show", DUES)), {})
 
 
 def test_a_healthy_federation_has_no_row():
@@ -143,7 +151,7 @@ def test_each_fault_gives_one_row():
         equal(table(count(f, DUES, ["away"])), wanted)
         equal(table(count(f, ELECTION, ["away"])), {**wanted, "bare": ("undated 1", 1, 1000)})
         equal(table(f.signed(DUES, ["away"], at=fine)),
-              {"wait": wanted["wait"], "away": ("silent", None, None)})
+              {"wait": wanted["wait"], "late": wanted["late"], "away": ("silent", None, None)})
 
         # The table describes the count, whatever is corrected later.
         hq.ctl("members", "edit", omar, "status=left")
@@ -177,6 +185,7 @@ def test_a_fault_at_hq_gives_one_row():
         add(hq, "Direct", **UNPAID)
         settle(f)
         equal(table(count(f, DUES)), {"hq": ("past_grace 7", 7, 6000)})
+        equal(table(f.signed(DUES, at=de)), {"hq": ("past_grace 7", 7, None)})
 
 
 def test_a_link_that_has_ended():
@@ -208,6 +217,81 @@ def test_an_expired_member_is_no_doubt_among_the_paid_up():
         equal(table(count(f, ELECTION)), {})
 
 
+def test_private_end_dates():
+    with Dated(begins="2031-12-20 12:00") as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        declare(f)
+        for chapter in fr, lu:
+            chapter.ctl("tiers", "set", "expires=chapter")
+            add(chapter, chapter.code, **UNPAID)
+        fill(fr, 6, expires="2031-10-31")
+        settle(f)
+        lu.stop()
+        equal(table(count(f, ELECTION, ["lu"])),
+              {"fr": ("past_grace 6", 6, 6000), "lu": ("silent", 1, 1000)})
+
+
+def test_news_that_arrives_after_the_opening():
+    with Dated(begins="2031-12-20 12:00") as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        declare(f)
+        join(f, "Twin", de, **PAID)
+        twin, renewed = add(fr, "Twin"), add(fr, "Renewed", expires="2031-12-01")
+        add(fr, "Late", **UNPAID)
+        settle(f)
+        hq.stop()
+        de.stop()
+        fr.ctl("members", "edit", twin, "status=left")
+        fr.stop()
+        hq.start()
+        de.start()
+        count(f, DUES, ["fr"])
+        hq.stop()
+        de.stop()
+        fr.start().ctl("members", "renew", renewed)  # fr has lapsed her for the count
+        hq.start()
+        de.start()
+        # HQ gave Twin no home, because fr seemed to count her.
+        equal(people(hq, f.signed(DUES)["date"]), [("de", "no_home", "Twin", None)])
+
+
+def test_a_third_record_and_a_revoked_chapter():
+    with Dated(begins="2031-12-20 12:00") as f:
+        hq, de, fr, lu, uk = f.hq, *(f.join(code) for code in ("de", "fr", "lu", "uk"))
+        declare(f)
+        ann = add(fr, "Ann")
+        add(lu, "Ann")
+        join(f, "Ida", uk, **PAID)
+        settle(f)
+        hq.ctl("members", "dupes", "keep", ann)
+        add(de, "Ann")
+        settle(f)
+        hq.ctl("chapters", "revoke", "uk")
+        equal(table(count(f, DUES)), {"de": ("twice 1", 1, 1000), "hq": ("no_home 1", 1, 1000)})
+
+
+def test_a_restore_invents_no_doubt():
+    """The restored HQ counts again before the tally that it really signed comes back."""
+    with Dated(begins="2031-12-20 12:00") as f:
+        hq, fr = f.hq, f.join("fr")
+        declare(f)
+        ann = join(f, "Ann", fr, **PAID)
+        settle(f)
+        backup = os.path.join(f.dir, "hq.backup")
+        hq.ctl("backup", backup)
+        count(f, DUES)
+        hq.ctl("days", "close", DUES)
+        fr.ctl("members", "edit", linked(fr, ann)["id"], "status=left")
+        becomes(hq, ann, answers="fr:left")
+        settle(f)
+        restore(f, backup)
+        f.hurry_until(lambda: hq.feeds()["fr"] == fr.feeds()["fr"], MENDED, "HQ hears that Ann left")
+        recover(f)
+        f.hurry_until(lambda: hq.ask("days.show", date=DUES)["closed"], MENDED, "the result")
+        settle(f)
+        equal(table(hq.json("days", "show", DUES)), {})
+
+
 def test_many_names():
     with Dated(begins="2031-12-20 12:00") as f:
         hq = f.hq
@@ -227,4 +311,6 @@ if __name__ == "__main__":
     main(test_a_healthy_federation_has_no_row, test_a_healthy_federation_of_the_real_size,
          test_each_fault_gives_one_row, test_a_fault_at_hq_gives_one_row,
          test_a_link_that_has_ended, test_an_expired_member_is_no_doubt_among_the_paid_up,
+         test_private_end_dates, test_news_that_arrives_after_the_opening,
+         test_a_third_record_and_a_revoked_chapter, test_a_restore_invents_no_doubt,
          test_many_names)

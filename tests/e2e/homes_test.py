@@ -3,11 +3,12 @@
 
 import csv
 
-from applying import approve, becomes, sign_up
+from applying import approve, becomes, linked, sign_up
 from counts_test import says
 from dated import Dated
 from days_test import equal
-from federation import HEARD, main
+from federation import BIN, HEARD, main
+from former import former_programs
 from voters_test import DAY, PAID, UNPAID, add, settle
 
 
@@ -35,10 +36,11 @@ def test_an_offline_chapter_changes_no_other_row():
         hq, de, fr, lu = f.hq, f.join("de"), f.join("fr"), f.join("lu")
         hq.ctl("members", "year", "ends=12-31")
         hq.ctl("chapters", "edit", "lu", "--region", "Benelux")
+        hq.ctl("tiers", "set", "home=hq")
+        add(hq, "Direct", home="lu")  # a field of the user's own
         lapsing = [join(f, f"Fr{i}", fr, **UNPAID) for i in range(4)]
         for i in range(3):
             join(f, f"Lu{i}", lu, **PAID)
-        add(hq, "Direct", home="lu")  # a field of the user's own
         join(f, "Uma", de, **PAID)
         settle(f)
         de.stop()
@@ -50,9 +52,10 @@ def test_an_offline_chapter_changes_no_other_row():
         says(hq, ["counts", "fr", "--by", "kind"], "0 members are counted in fr")
         equal(hq.json("counts", "fr"), [{"key": "fr", "members": 0, "memberships": 4}])
         equal(hq.ctl("--csv", "counts", "fr")[1].split(), ["key,memberships,members", "fr,4,0"])
-        says(hq, ["counts", "lu"], "CHAPTER MEMBERSHIPS lu 3")
+        says(hq, ["counts", "lu"], "CHAPTER MEMBERS MEMBERSHIPS lu 3 3")
         # A chapter has only the labels.  Those of fr get no more than lu leaves.
         shows(f, lu, {"de": 1, "fr": 2, "lu": 3})
+        says(lu, ["counts", "--by", "chapter"], "The rows exceed the total")
 
         fr.start()
         shows(f, lu, {"de": 1, "hq": 1, "lu": 3})
@@ -111,6 +114,49 @@ def test_voters_are_shown_at_home():
               {"de": 1, "hq": 0, "lu": 1})
 
 
+def homes_of_voters(hq):
+    return {row["name"]: row["home"] for row in hq.json("roll", "export", DAY, "--all")}
+
+
+def test_the_home_is_the_chapter_that_is_billed():
+    """HQ is off while de approves Bea, and counts before it hears of that."""
+    with Dated(begins="2031-12-20 12:00") as f:
+        hq, de = f.hq, f.join("de")
+        hq.ctl("days", "declare", DAY, "--for", "election", "--currency", "EUR",
+               "--rate", "individual=10")
+        join(f, "Ann", de, **PAID)
+        bea = linked(de, sign_up(hq, "Bea", "de", **PAID), status="pending")["id"]
+        settle(f)
+        hq.stop()
+        de.ctl("members", "edit", bea, "status=active")
+        f.pass_to("2032-01-03")
+        hq.start()
+        f.signed(DAY)
+        settle(f)
+        hq.ctl("days", "close", DAY)
+        homes = list(homes_of_voters(hq).values())
+        equal((len(homes), 1000 * homes.count("de")), (2, hq.json("dues", DAY)["total"]))
+
+
+def test_a_date_that_the_last_release_opened():
+    programs = former_programs()
+    if programs is None:
+        return
+    with Dated(begins="2031-12-20 12:00").using(programs) as f:
+        hq, de = f.hq, f.join("de")
+        hq.ctl("days", "declare", DAY, "--for", "election")
+        join(f, "Ann", de, **PAID)
+        add(hq, "Direct")
+        settle(f)
+        f.pass_to(DAY)
+        f.signed(DAY)
+        hq.stop()
+        hq.bin = BIN
+        hq.start()
+        equal(homes_of_voters(hq), {"Ann": "de", "Direct": "hq"})
+
+
 if __name__ == "__main__":
     main(test_an_offline_chapter_changes_no_other_row, test_a_renewal_of_the_only_linked_member,
-         test_voters_are_shown_at_home)
+         test_voters_are_shown_at_home, test_the_home_is_the_chapter_that_is_billed,
+         test_a_date_that_the_last_release_opened)

@@ -42,7 +42,7 @@ def check_names(browser):
     browser.press("1 person counts twice.")
     browser.sees("main tr", "Ann\tann@example.org\tChapter de\tActive")
     browser.driver.back()
-    browser.press("does not belong to this chapter")
+    browser.press("has no home chapter")
     browser.sees("main tr", "Omar Joly")
     browser.fits("doubts-names")
     browser.press("Omar Joly")

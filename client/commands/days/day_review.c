@@ -14,20 +14,22 @@
 /* The key of each number in a row, its label, and what it means. */
 static const struct {
     const char *key, *label, *advice;
-} doubts[] = { { "past_grace", "expired",
-                 "counted after the grace period. The chapter enters the renewals, and runs "
-                 "members lapse --confirm." },
-               { "undated", "no end date",
-                 "counted as paid up. The chapter finds them with members list --undated." },
-               { "twice", "maybe twice",
-                 "another record of the person is counted too. Merge, transfer or remove one, "
-                 "or accept both with members dupes keep." },
-               { "similar", "like a member",
-                 "an applicant has a member's name or e-mail address, and may count twice. The "
-                 "chapter answers the question in import review." },
-               { "no_home", "no home",
-                 "active at HQ but not at the chapter, so billed nowhere. Ask the chapter why, "
-                 "and then change the status or applies_to at HQ." } };
+} doubts[] = {
+    { "past_grace", "expired",
+      "counted after the grace period. If their lapse waits for confirmation, enter the "
+      "renewals and run members lapse --confirm at that node." },
+    { "undated", "no end date",
+      "counted as paid up. That node gives each an end date, or expires=life." },
+    { "twice", "maybe twice",
+      "another record of the person is counted too. Merge, transfer or remove one. If the "
+      "person belongs to two chapters, use members dupes keep." },
+    { "similar", "like a member",
+      "an applicant has a member's name or e-mail address, and may count twice. The chapter "
+      "answers any question in import review, and approves or declines the applicant." },
+    { "no_home", "no home",
+      "active at HQ but without a home chapter, so billed nowhere. Ask the chapter why, and "
+      "then change the status or applies_to at HQ." },
+};
 
 static const char *why_of(const json_t *row, char out[WHY_SIZE])
 {
@@ -80,6 +82,18 @@ static bool any_row_has(const json_t *rows, const char *key)
     return false;
 }
 
+static bool any_row_gives(const json_t *rows, const char *reason)
+{
+    JSON_FOR_EACH (row, rows) {
+        const json_t *reasons = json_object_get(row, "reasons");
+
+        for (size_t at = 0; json_is_string(json_array_get(reasons, at)); at++)
+            if (strcmp(json_string_value(json_array_get(reasons, at)), reason) == 0)
+                return true;
+    }
+    return false;
+}
+
 static void print_advice(const json_t *day)
 {
     const json_t *rows = json_object_get(day, "review");
@@ -87,6 +101,9 @@ static void print_advice(const json_t *day)
     for (size_t i = 0; i < COUNT_OF(doubts); i++)
         if (any_row_has(rows, doubts[i].key))
             print_line("%s: %s", doubts[i].label, doubts[i].advice);
+    if (any_row_gives(rows, "open-question"))
+        print_line(
+            "open question: the chapter imports its list again, and answers the question.");
     if (any_row_has(rows, "named"))
         print_line("To see who they are: chapterctl days show %s --names",
                    json_text(day, "date"));

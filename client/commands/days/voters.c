@@ -175,10 +175,10 @@ static void report_ballots(const struct options *options, const struct roll *rol
             "voter has an e-mail address that Belenios refuses",
             "voters have an e-mail address that Belenios refuses");
     if (ballots->count[REFUSED_ADDRESS] != 0)
-        report_notice(
-            options,
-            "Before the @, Belenios takes only ASCII letters, digits and the characters . _ %% "
-            "+ -. Enter another address for these voters, and export again.");
+        report_notice(options,
+                      "Before the @, Belenios takes only ASCII letters, digits and the "
+                      "characters . _ %% + -. The domain must end in ASCII letters. Enter "
+                      "another address for these voters, and export again.");
     warn_of(options, ballots, SHARED_MAILBOX, "voter has the same mailbox as an earlier voter",
             "voters have the same mailbox as an earlier voter");
 }

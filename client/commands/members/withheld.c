@@ -159,15 +159,18 @@ static enum exit_code print_groups(const struct options *options, const char *ti
     return table_print_objects(options, columns, COUNT_OF(columns), sorted);
 }
 
-/* Get a chapter's row of `counts --by chapter`.  Return NULL unless people who joined through
- * HQ make its members differ from these memberships. */
+/* Get a chapter's members from `counts --by chapter`.  Return NULL if nobody is linked, and for a
+ * chapter that is in no total. */
 static json_t *row_by_home(struct session *session, const char *chapter, json_int_t memberships)
 {
     json_auto_t *counts = session_look_up(session, "counts", "by", "chapter");
     const json_t *row = json_find(json_object_get(counts, "rows"), "key", chapter);
+    const bool is_apart =
+        json_find(json_object_get(counts, "group_rows"), "key", chapter) != NULL ||
+        json_find(json_object_get(counts, "revoked_rows"), "key", chapter) != NULL;
+    const bool differs = json_count(row, "members") != json_count(row, "memberships");
 
-    if (json_object_get(row, "members") == NULL ||
-        json_count(row, "members") == json_count(row, "memberships"))
+    if (is_apart || (json_count(counts, "linked") == 0 && !differs))
         return NULL;
     return json_pack("{s:s,s:I,s:I}", "key", chapter, "members", json_count(row, "members"),
                      "memberships", memberships);

@@ -228,6 +228,20 @@ static void note_withheld(const struct options *options, const json_t *counts)
         withheld_note(options, counts, "The number of countries may therefore be too low.");
 }
 
+/* A chapter cannot tell which members of an offline chapter have lapsed at HQ. */
+static void note_excess(const json_t *counts)
+{
+    const json_t *rows = json_object_get(counts, "rows");
+    const char *by = json_text(counts, "by");
+    json_int_t sum = 0;
+
+    JSON_FOR_EACH (row, rows)
+        sum += json_count(row, "members");
+    if (words_contain("chapter region", by) && sum > json_count(counts, "members"))
+        print_line("The rows exceed the total, because offline chapters still list members who "
+                   "have lapsed at HQ. HQ has the exact rows.");
+}
+
 static enum exit_code print_counts(const struct options *options, const json_t *counts)
 {
     const json_t *rows = json_object_get(counts, "rows");
@@ -248,6 +262,7 @@ static enum exit_code print_counts(const struct options *options, const json_t *
     if (json_array_size(rows) > 0) {
         fputc('\n', stdout);
         code = print_rows(options, counts, rows);
+        note_excess(counts);
     }
     for (int i = 0; i < 2 && code == EXIT_OK && strcmp(by, "chapter") == 0; i++) {
         rows = json_object_get(counts, i == 0 ? "group_rows" : "revoked_rows");

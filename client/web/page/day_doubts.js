@@ -12,17 +12,16 @@ const SHOWN_MAX = 200;
 /* By the key of its number in the review: what a doubt is, and how to end it. */
 const doubts = {
     no_home: {
-        say: (count) => n_("{count} member of headquarters does not belong to this chapter, and is billed nowhere.",
-                           "{count} members of headquarters do not belong to this chapter, and are billed nowhere.",
-                           count),
-        remedy: _("The chapter has ended or suspended the membership, or has not answered for over 30 days. Ask it"
-          + " why. Then end the membership at headquarters too, or change the person's chapters."),
+        say: (count) => n_("{count} person has no home chapter, and is billed nowhere.",
+                           "{count} people have no home chapter, and are billed nowhere.", count),
+        remedy: _("The membership is active at headquarters. The chapter has ended or suspended it, or has not"
+          + " answered for over 30 days. Ask why. Then end it at headquarters too, or change the person's chapters."),
     },
     similar: {
         say: (count) => n_("{count} applicant resembles a member, and may count twice.",
                            "{count} applicants resemble members, and may count twice.", count),
-        remedy: _("The name or the e-mail address is that of a member. Ask the secretary to answer the question"
-          + " in the list of applicants."),
+        remedy: _("The name or the e-mail address is that of a member. Ask the secretary to check that in the"
+          + " list of applicants, and to approve or decline."),
     },
     twice: {
         say: (count) => n_("{count} person counts twice.", "{count} people count twice.", count),

@@ -25,7 +25,7 @@ const reasons = {
     "left-out": _("The count of headquarters is used instead."),
     "stale-list": _("Its scheduled import was not up to date."),
     "restored": _("It counted right after a restore, so some classes or chapters may be outdated."),
-    "open-question": _("Its list had an open question about who counts."),
+    "open-question": _("Its list had an open question about who counts. Importing the list again shows the question."),
     "no-classes": _("Its version of chapterd is too old to count by class."),
     "classes-differ": _("Headquarters counted differently, from the changes that it had received."),
     "signed-two": _("It signed two different counts. The first is used."),
