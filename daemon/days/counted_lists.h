@@ -2,7 +2,8 @@
 /* counted_lists.h - Remember at HQ whom each chapter counted on a declared date (R23.37).
  *
  * A list has no names or addresses.  collect.c makes it from HQ's copy of the chapter, and
- * draft.c makes HQ's own.  The federation's list of voters and the review before closing read it. */
+ * draft.c makes HQ's own.  The federation's list of voters and the review before closing read
+ * it. */
 #ifndef CHAPTERD_DAYS_COUNTED_LISTS_H
 #define CHAPTERD_DAYS_COUNTED_LISTS_H
 

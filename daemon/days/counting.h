@@ -74,10 +74,11 @@ bool counting_add_classes(struct classes *classes, const struct classes *declare
  * After a failure, `out->known` is false. */
 enum status counting_by_class(struct node *node, uint32_t feed, const struct day_terms *terms,
                               struct breakdown *out) MUST_CHECK;
-/* Complete a tally that has its breakdown with the number of members past their grace period. */
+/* Add the number of members past their grace period to a tally that has its breakdown. */
 enum status counting_past_grace(struct node *node, uint32_t feed,
                                 struct tally_record *record) MUST_CHECK;
-/* Count like counting_by_class(), but let a linked member expire with HQ's record too, as in a share. */
+/* Count like counting_by_class(), but let a linked member expire with HQ's record too, as in
+ * a share. */
 enum status counting_estimate(struct node *node, uint32_t feed, const struct day_terms *terms,
                               struct breakdown *out) MUST_CHECK;
 /* HQ: Count its own feed by class, and encode the shares.  `out_shares` starts as zeros, and

@@ -285,7 +285,7 @@ def test_a_restore_invents_no_doubt():
         becomes(hq, ann, answers="fr:left")
         settle(f)
         restore(f, backup)
-        f.hurry_until(lambda: hq.feeds()["fr"] == fr.feeds()["fr"], MENDED, "HQ hears that Ann left")
+        f.hurry_until(lambda: hq.feeds()["fr"] == fr.feeds()["fr"], MENDED, "Ann has left")
         recover(f)
         f.hurry_until(lambda: hq.ask("days.show", date=DUES)["closed"], MENDED, "the result")
         settle(f)

@@ -159,8 +159,8 @@ static enum exit_code print_groups(const struct options *options, const char *ti
     return table_print_objects(options, columns, COUNT_OF(columns), sorted);
 }
 
-/* Get a chapter's members from `counts --by chapter`.  Return NULL if nobody is linked, and for a
- * chapter that is in no total. */
+/* Get a chapter's members from `counts --by chapter`.  Return NULL if nobody is linked, and for
+ * a chapter that is in no total. */
 static json_t *row_by_home(struct session *session, const char *chapter, json_int_t memberships)
 {
     json_auto_t *counts = session_look_up(session, "counts", "by", "chapter");
