@@ -205,6 +205,16 @@ def test_a_link_that_has_ended():
         equal(people(hq, DUES), [("fr", "twice", "Ann", "hq")])
 
 
+def test_a_second_record_costs_the_home():
+    with Dated(begins="2031-12-20 12:00") as f:
+        de, fr = f.join("de"), f.join("fr")
+        declare(f)
+        join(f, "Twin", de, **PAID)
+        add(fr, "Twin")
+        settle(f)
+        equal(table(count(f, DUES)), {"fr": ("twice 1", 1, 1000)})
+
+
 def test_an_expired_member_is_no_doubt_among_the_paid_up():
     with Dated(begins="2031-12-20 12:00") as f:
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
@@ -313,4 +323,4 @@ if __name__ == "__main__":
          test_a_link_that_has_ended, test_an_expired_member_is_no_doubt_among_the_paid_up,
          test_private_end_dates, test_news_that_arrives_after_the_opening,
          test_a_third_record_and_a_revoked_chapter, test_a_restore_invents_no_doubt,
-         test_many_names)
+         test_a_second_record_costs_the_home, test_many_names)
