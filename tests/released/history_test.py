@@ -55,9 +55,18 @@ def answer_to(node, words):
     return json.loads("[%s]" % ",".join(text.splitlines()) if words[0] == "log" else text)
 
 
+def corrected(answer):
+    """Version 1.8.0 put a chapter in doubt merely because none of its members had a class."""
+    if not isinstance(answer, dict) or "review" not in answer:
+        return answer
+    rows = [{**row, "reasons": [reason for reason in row["reasons"] if reason != "no-classes"]}
+            for row in answer["review"]]
+    return {**answer, "review": [row for row in rows if row["reasons"] or row["undated"]]}
+
+
 def check_answers(f, answers):
     for code, words, old in answers:
-        found = differences(old, answer_to(f.nodes[code], words))
+        found = differences(corrected(old), answer_to(f.nodes[code], words))
         check(not found, "%s at %s: %s" % (words, code, found[:5]))
 
 
