@@ -42,7 +42,9 @@ def compare_alarms(w, *undecided):
     """A node whose timer makes its backups has only the alarms and notices that the model
     explains.  `undecided` are the codes of questions that its operator has not answered yet."""
     for code in w.online():
-        w.f.nodes[code].ask("backup")
+        if w.f.now() > w.backed_up.get(code, 0) + 1:  # a backup is named after its second
+            w.f.nodes[code].ask("backup")
+            w.backed_up[code] = w.f.now()
         status = w.f.nodes[code].status()
         own = [p.at[code] for p in w.model.people
                if code in p.at and p.at[code].status == "active"]

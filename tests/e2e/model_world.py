@@ -39,6 +39,7 @@ class World(contextlib.ExitStack):
         self.random = random.Random(seed)
         self.model = Society(today)
         self.seen = self.model.seen
+        self.backed_up = {}  # office -> when its last backup ended, by the daemons' clock
         self.classes = {}  # name -> whether it votes
         self.ids = collections.defaultdict(dict)  # office -> name -> id, as last compared
         self.events = []  # (name, or None for everybody; line)
