@@ -165,7 +165,7 @@ static void add_entry(struct making *making, struct counted_entry entry,
 
     if (feed != NO_PEER)
         memcpy(home.home, making->node->feeds->list[feed]->stored.origin, CODE_SIZE);
-    if (member != NULL && member->doubt != DOUBT_NONE) {
+    if (member != NULL && member->doubted_in != NULL) {
         home.doubt = (uint8_t)member->doubt;
         memcpy(home.doubted_in, member->doubted_in, CODE_SIZE);
     }

@@ -17,7 +17,6 @@
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 #include "proto/bug.h"
-#include "proto/members/life.h"
 #include "proto/members/tally.h"
 
 #include <stdlib.h>
@@ -67,8 +66,7 @@ bool counting_has_private_dates(const struct node *node)
 
 bool counting_has_end(const struct slice values[TIERS_ALL])
 {
-    return life_end(history_text(values, "expires"), history_text(values, LIFE_FIELD)).size !=
-           0;
+    return history_end(values).size != 0;
 }
 
 bool counting_is_member(struct node *node, const struct change *row)
@@ -321,7 +319,11 @@ static void find_doubt(const struct walk *walk, const struct change *record,
             return;
         }
         is_normal |= standing.is_lapsed;
-        is_normal |= is_unanswered && has_just_applied(walk, values[TIER_HQ], code);
+        if (is_unanswered && member->home == NO_PEER && member->doubted_in == NULL &&
+            has_just_applied(walk, values[TIER_HQ], code)) {
+            member->doubted_in = code;
+            is_normal = true;
+        }
         if (first == NULL)
             first = code;
     }
@@ -473,7 +475,9 @@ enum status counting_past_grace(struct node *node, uint32_t feed, struct tally_r
     const struct counting counting = { .feed = feed, .date = record->tally.date };
 
     record->past_grace = 0;
-    record->has_past_grace = breakdown_sum(&record->claimed, HQ_LINK_NONE, NULL).expired != 0;
+    /* After a damaged row, the breakdown is incomplete, and the tally goes without it. */
+    record->has_past_grace = record->claimed.known &&
+                             breakdown_sum(&record->claimed, HQ_LINK_NONE, NULL).expired != 0;
     return record->has_past_grace
                ? counting_walk(node, &counting, add_past_grace, &record->past_grace)
                : OK;

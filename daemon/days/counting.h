@@ -50,7 +50,9 @@ struct counted_member {
     const char *also_in; /* a chapter that counts the person too, or NULL */
     /* The rest needs `finds_doubts`. */
     enum doubt doubt;
-    const char *doubted_in; /* the code of the chapter that the doubt is about */
+    /* The code of the chapter that the doubt is about.  With DOUBT_NONE, that of a chapter
+     * whose answer to a new application would give the person a home, or NULL. */
+    const char *doubted_in;
 };
 
 typedef enum status counting_visit(void *context, const struct counted_member *member);

@@ -6,6 +6,7 @@
 #include "daemon/turn/state.h"
 #include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
+#include "proto/members/life.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -320,6 +321,11 @@ int32_t history_date(const struct slice values[TIERS_ALL], const char *name, int
     int32_t date;
 
     return date_parse(history_text(values, name), &date) ? date : otherwise;
+}
+
+struct slice history_end(const struct slice values[TIERS_ALL])
+{
+    return life_end(history_text(values, "expires"), history_text(values, LIFE_FIELD));
 }
 
 bool history_is_nameless(const struct slice values[TIERS_ALL])

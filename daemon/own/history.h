@@ -56,6 +56,8 @@ struct slice history_field(const struct slice values[TIERS_ALL], struct slice na
 struct slice history_text(const struct slice values[TIERS_ALL], const char *name);
 /* Like history_text(), but return a date, or `otherwise` if there is none. */
 int32_t history_date(const struct slice values[TIERS_ALL], const char *name, int32_t otherwise);
+/* Return the end of the membership: a date, LIFE_WORD or nothing. */
+struct slice history_end(const struct slice values[TIERS_ALL]);
 /* Check whether a member has no name, or is named "(name unknown)" (R25.9). */
 bool history_is_nameless(const struct slice values[TIERS_ALL]);
 /* Write all fields, except those that the daemon sets, as one map suitable for

@@ -119,23 +119,30 @@ def homes_of_voters(hq):
 
 
 def test_the_home_is_the_chapter_that_is_billed():
-    """HQ is off while de approves Bea, and counts before it hears of that."""
+    """HQ is off while de approves Bea, and counts before it hears of that.  de approves Cy
+    after the date."""
     with Dated(begins="2031-12-20 12:00") as f:
         hq, de = f.hq, f.join("de")
         hq.ctl("days", "declare", DAY, "--for", "election", "--currency", "EUR",
                "--rate", "individual=10")
         join(f, "Ann", de, **PAID)
         bea = linked(de, sign_up(hq, "Bea", "de", **PAID), status="pending")["id"]
+        cy = linked(de, sign_up(hq, "Cy", "de", **PAID), status="pending")["id"]
         settle(f)
         hq.stop()
         de.ctl("members", "edit", bea, "status=active")
         f.pass_to("2032-01-03")
         hq.start()
         f.signed(DAY)
+        de.ctl("members", "edit", cy, "status=active")
         settle(f)
         hq.ctl("days", "close", DAY)
         homes = list(homes_of_voters(hq).values())
-        equal((len(homes), 1000 * homes.count("de")), (2, hq.json("dues", DAY)["total"]))
+        equal((len(homes), 1000 * homes.count("de")), (3, hq.json("dues", DAY)["total"]))
+        # Either HQ heard of Bea in time to bill de, or it reports her.
+        review = hq.json("days", "show", DAY)["review"]
+        equal([(row["chapter"], row["no_home"]) for row in review if row["no_home"]],
+              [] if homes.count("de") == 2 else [("de", 1)])
 
 
 def test_a_date_that_the_last_release_opened():

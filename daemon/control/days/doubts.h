@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* doubts.h - Find the people of a count date at whom somebody should look.
+/* doubts.h - Find the members whose place in a date's count needs checking.
  *
  * HQ reads them from its counted lists.  review.c adds them up, and "roll.list" names them.
  * Each person has one doubt at most, in the row of one chapter. */
