@@ -65,6 +65,10 @@ def test_each_choice_says_what_it_does(c):
                  "owed: 4 of 12")
     check_choice(rows(c, "Saldo", ("€-10.00", "25", "(5)")), "has_paid = no entry in Saldo",
                  "owed: 8 of 12")
+    check_choice(rows(c, "Kasse", ("25 (by cheque at the meeting)", "-25.00, sent back in January",
+                                   "")), "has_paid = entry in Kasse", "paid: 4 of 12")
+    check_choice([{**{f"Room {i}": f"{i + 10}" for i in range(20)}, **x} for x in rows(c, "Kasse")],
+                 "has_paid = entry in Kasse", "paid: 4 of 12")
     check_choice(rows(c, "Fee due", ("", "25", "50")), "has_paid = no entry in Fee due",
                  "owed: 4 of 12", "which-paid")
     check_choice([{**x, "Status": "active"} for x in rows(c, "Last payment", (

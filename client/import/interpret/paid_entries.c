@@ -13,18 +13,19 @@
 #include "client/import/languages/choices.h"
 #include "client/import/languages/vocabulary.h"
 
-#define AMOUNT_SIZE_MAX 20
+#define AMOUNT_SIZE_MAX 20 /* a longer cell is a remark, which may contain an amount */
 #define MINUS_SIGN 0x2212
 #define PHRASE_SIZE (CLAIMS_LABEL_SIZE + 16)
 
 enum amount { AMOUNT_NONE, AMOUNT_NOTHING, AMOUNT_POSITIVE };
 
 /* A negative balance is a credit, and a negative payment is a refund.  A hyphen after a letter
- * is part of a number such as R-101. */
+ * is part of a number such as R-101.  In a remark, only a sign that touches the number is one. */
 static enum amount amount_of(struct slice cell)
 {
     enum amount amount = AMOUNT_NONE;
     bool is_negative = false;
+    bool has_sign = false;
     ucs4_t previous = ' ';
     ucs4_t character;
 
@@ -34,13 +35,14 @@ static enum amount amount_of(struct slice cell)
                               ? -1
                               : uc_decimal_value(character);
 
+        is_negative |=
+            has_sign && (cell.size <= AMOUNT_SIZE_MAX || (previous != '(' && digit >= 0));
         if (digit > 0)
             return is_negative ? AMOUNT_NOTHING : AMOUNT_POSITIVE;
         if (digit == 0)
             amount = AMOUNT_NOTHING;
-        else if (amount == AMOUNT_NONE &&
-                 (character == '-' || character == MINUS_SIGN || character == '('))
-            is_negative |= !uc_is_alpha(previous) && cell.size <= AMOUNT_SIZE_MAX;
+        has_sign = amount == AMOUNT_NONE && !uc_is_alpha(previous) &&
+                   (character == '-' || character == MINUS_SIGN || character == '(');
     }
     return amount;
 }

@@ -43,10 +43,9 @@ void undated_begin(struct undated *undated, const struct import *import)
     undated->ends[0] = year_day_next(reading->year_ends, reading->node_today);
     undated->ends[1] = year_term_end(reading->node_today, 12, reading->year_ends);
     undated->end_count = undated->ends[1] == undated->ends[0] ? 1 : 2;
-    for (size_t at = 0;
-         at < reading->survey->count && columns->entries.at == COLUMN_NONE &&
-         !columns->entries.only_undated && undated->column_count < UNDATED_COLUMNS_MAX;
-         at++)
+    if (columns->entries.at != COLUMN_NONE || columns->entries.only_undated)
+        return;
+    for (size_t at = 0; at < reading->survey->count; at++)
         if (may_say_who_paid(reading->survey, at))
             undated->columns[undated->column_count++] = (struct undated_column){
                 .at = at,
@@ -247,7 +246,7 @@ void undated_ask(const struct undated *undated, struct import *import)
                       "memberships end?");
     else if (undated->endless == 0)
         questions_add(questions, "no-end", SLICE_NONE,
-                      "The columns have changed since you said who has paid. Who has paid "
+                      "Your earlier answer about payments was for other columns. Who has paid "
                       "according to this list, and until when?");
     else
         questions_add(questions, "no-end", SLICE_NONE,

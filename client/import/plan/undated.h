@@ -3,17 +3,15 @@
  *
  * The rule goes by the import's result, whatever the headings are.  It holds only where a
  * membership year is set.  The answer "paid_until = DATE" is asked for again once that date has
- * passed, and "paid_until = none" holds for good.  decide.c calls this module. */
+ * passed.  The answer "paid_until = none" is permanent.  decide.c calls this module. */
 #ifndef CHAPTERCTL_PLAN_UNDATED_H
 #define CHAPTERCTL_PLAN_UNDATED_H
 
 #include "client/import/state.h"
 
-#define UNDATED_COLUMNS_MAX 16 /* that are offered; a line of the map can name any other */
-
 struct undated {
     bool may_ask;
-    bool has_passed;  /* the map has a date that no longer holds */
+    bool has_passed;  /* the map's date is in the past */
     bool must_ask;    /* that, or the list had an answer under other headings */
     bool any_changes; /* one of the following rows adds or changes a member */
     uint64_t rows;    /* that do not say when the membership ends */
@@ -31,7 +29,7 @@ struct undated {
          * the day and with the month first. */
         uint64_t paid[2];
         uint64_t unreadable[2]; /* dates */
-    } columns[UNDATED_COLUMNS_MAX];
+    } columns[CSV_COLUMNS_MAX];
     struct memo entries;
 };
 
