@@ -12,14 +12,6 @@
 
 _Static_assert(MAILBOX_SIZE > ADDRESS_SIZE + IDN2_DOMAIN_MAX_LENGTH, "any domain fits");
 
-static bool is_ascii(const char *text)
-{
-    for (; *text != '\0'; text++)
-        if ((unsigned char)*text >= 0x80)
-            return false;
-    return true;
-}
-
 enum status mailbox_in_ascii(struct slice address, char out[MAILBOX_SIZE])
 {
     char *ascii = NULL;
@@ -29,7 +21,7 @@ enum status mailbox_in_ascii(struct slice address, char out[MAILBOX_SIZE])
         (domain = strrchr(out, '@')) == NULL)
         return INVALID;
     domain++;
-    if (!is_ascii(domain) &&
+    if (!text_is_ascii(slice_of_text(domain)) &&
         idn2_to_ascii_8z(domain, &ascii, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL) == IDN2_MALLOC)
         return NO_MEMORY;
     if (ascii != NULL) {

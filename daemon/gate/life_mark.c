@@ -40,6 +40,6 @@ void life_mark_apply(struct write_scratch *scratch, const struct write_op *op)
         member_status_of(fields_edit(scratch, "status").text) == MEMBER_LEFT ||
         (facts == FACTS_MIRRORED && value_is_removal(mp_map_get(op->fields, "expires"))))
         fields_drop(scratch, LIFE_FIELD);
-    else if (facts == FACTS_REPLACED && !life_is(end.old)) /* none of our lists has said so */
+    else if (facts == FACTS_REPLACED && !life_is(end.old)) /* no list here set the mark */
         fields_set(scratch, LIFE_FIELD, slice_of_text("\xa3" LIFE_YES));
 }

@@ -49,14 +49,6 @@ bool tags_valid(struct slice tag)
     return tag.size != 0 && text_trim(tag).size != 0;
 }
 
-static bool is_ascii(struct slice text)
-{
-    for (size_t i = 0; i < text.size; i++)
-        if (text.data[i] >= 0x80)
-            return false;
-    return true;
-}
-
 static int lower(uint8_t byte)
 {
     return byte >= 'A' && byte <= 'Z' ? byte | 0x20 : byte;
@@ -68,7 +60,7 @@ int tags_compare(struct slice a, struct slice b)
 
     if (slice_equal(a, b))
         return 0;
-    if (!is_ascii(a) || !is_ascii(b))
+    if (!text_is_ascii(a) || !text_is_ascii(b))
         return u8_casecmp(a.data, a.size, b.data, b.size, NULL, UNINORM_NFD, &order) == 0
                    ? order
                    : slice_compare(a, b);
@@ -85,7 +77,7 @@ bool tags_hash(struct slice tag, uint64_t *out_hash)
     size_t size = sizeof usual;
 
     tag = text_trim(tag);
-    if (tag.size <= size && is_ascii(tag))
+    if (tag.size <= size && text_is_ascii(tag))
         for (size = 0; size < tag.size; size++)
             usual[size] = (uint8_t)lower(tag.data[size]);
     else if ((folded = u8_casefold(tag.data, tag.size, NULL, UNINORM_NFD, usual, &size)) ==

@@ -10,6 +10,14 @@
 
 #include "proto/base/mp.h"
 
+static inline bool text_is_ascii(struct slice text)
+{
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] >= 0x80)
+            return false;
+    return true;
+}
+
 /* Remove Unicode white space from both ends of text, which must be valid UTF-8. */
 struct slice text_trim(struct slice text);
 /* A spreadsheet that takes a phone or member number for a figure drops its leading zeros, its

@@ -12,7 +12,7 @@ const CHANGING_MS = 3000; /* for a state that is about to end */
 const CHANGING_POLLS_MAX = 20; /* after that, the state is not about to end */
 const AFTER_CHANGE_MS = 500; /* time for headquarters to confirm a change */
 
-const BACKUP_DUE = ["backup-due", "backup-not-away", "roll-unsaved"]; /* reminders that a backup ends */
+const BACKUP_DUE = ["backup-due", "backup-not-away", "roll-unsaved"]; /* alarms that a backup clears */
 
 const banner = document.getElementById("banner");
 

@@ -155,7 +155,7 @@ static enum status look_up(struct request *request, struct renewal *renewal)
     if (!record_view_text(&member.view, "expires", &text) ||
         !date_parse(text, &renewal->expires))
         renewal->expires = MEMBERSHIP_NO_DATE;
-    else /* somebody has been faster */
+    else /* with "undated", the member has been given a date in the meantime */
         renewal->repeated = ARGUMENT(request, undated)->flag;
     return OK;
 }
