@@ -20,7 +20,7 @@
 enum amount { AMOUNT_NONE, AMOUNT_NOTHING, AMOUNT_POSITIVE };
 
 /* A negative balance is a credit, and a negative payment is a refund.  A hyphen after a letter
- * is part of a number such as R-101.  In a remark, only a sign that touches the number is one. */
+ * is part of a number such as R-101.  In a remark, a minus sign must touch the number. */
 static enum amount amount_of(struct slice cell)
 {
     enum amount amount = AMOUNT_NONE;
