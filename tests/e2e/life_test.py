@@ -97,6 +97,27 @@ def test_words_about_something_else(c):
 
 
 @story
+def test_any_category_says_it(c):
+    amounts = "--answer", "has_paid = entry in Amount", "--answer", "paid_until = " + THIS
+    roles = [("Life member", ""), ("Fee waived", ""), ("Regular", ""), *[("Regular", "25")] * 9]
+    load(c.node, [{"Name": x["name"], "E-mail": x["email"], "Role": "Member", "Category": category,
+                   "Amount": amount} for x, (category, amount) in zip(c.people, roles)],
+         *amounts, "--answer", "active = Fee waived in Category")
+    found = {x["name"]: (x["status"], x.get("expires"), MARK in x) for x in members(c.node)}
+    equal([found[x["name"]] for x in c.people[:3]],
+          [("active", None, True), ("active", THIS, False), ("lapsed", None, False)])
+
+
+@story
+def test_a_corrected_category_is_pointed_out(c):
+    plain = {"without": ["expires", "status"]}
+    c.sheet("--answer", "paid_until = none", Category="Honorary", **plain)
+    equal(warnings(c.sheet(Category="Life member", **plain)), [])
+    equal(warnings(c.sheet(Category="Regular", **plain)), ["life-kept"])
+    has_life(c)
+
+
+@story
 def test_marking_renews_nobody(c):
     c.sheet(status="lapsed", expires="never")
     c.sheet(without=["expires", "status"], Category="Life member")

@@ -166,6 +166,24 @@ def test_words_among_amounts(c):
 
 
 @story
+def test_a_remark_among_amounts_is_pointed_out(c):
+    def remarks(*answers):
+        result = load(c.node, listed, *answers)
+        return [(x["name"], x["text"].split(". ")[0]) for x in result.get("warnings", [])
+                if x["code"] == "payment-unclear"]
+
+    listed = rows(c, "Amount", ("25", "25", ""))
+    for row, word in zip(listed, ("cash", "waived", "-")):
+        row["Amount"] = word
+    name = listed[0]["Name"]
+    equal(remarks(*BY_AMOUNT, *UNTIL),
+          [(name, '"cash" is no amount, so this member counts as not paid')])
+    equal(remarks("--answer", "has_paid = no entry in Amount", *UNTIL),
+          [(name, '"cash" is no amount owed, so this member counts as paid')])
+    equal(remarks(*BY_AMOUNT, *UNTIL), [])  # the member is paid up now
+
+
+@story
 def test_payments_late_in_the_year_are_pointed_out(c):
     load(c.node, rows(c, "Amount")[:10], *BY_AMOUNT, *UNTIL)
     equal(warnings(load(c.node, rows(c, "Amount"))), [])

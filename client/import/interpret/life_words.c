@@ -18,26 +18,36 @@ static bool is_life_value(const struct reading *reading, size_t at, struct slice
            (named != NULL && choice_is_for_life(slice_of_text(class_label(named))));
 }
 
+static bool describes_membership(const struct reading *reading, size_t at)
+{
+    const enum column_holds holds = reading->survey->column[at].holds;
+
+    return !reading->exported &&
+           (holds == HOLDS_STATUS || holds == HOLDS_CATEGORY || at == reading->class_at);
+}
+
+bool life_words_match(const struct life_words *words, size_t at, struct slice text)
+{
+    return describes_membership(words->reading, at) && is_life_value(words->reading, at, text);
+}
+
 void life_words_begin(struct life_words *words, const struct reading *reading,
                       const struct payments *payments, size_t entries_at)
 {
-    const size_t places[] = { survey_find(reading->survey, HOLDS_STATUS),
-                              survey_find(reading->survey, HOLDS_CATEGORY), reading->class_at };
-
     words->reading = reading;
     words->payments = payments;
     words->entries_at = entries_at;
     words->end_at = survey_find(reading->survey, HOLDS_EXPIRES);
-    for (size_t i = 0; i < COUNT_OF(places) && !reading->exported; i++) {
-        if (places[i] == COLUMN_NONE)
+    for (size_t at = 0; at < reading->survey->count; at++) {
+        if (!describes_membership(reading, at))
             continue;
-        const struct distinct *values = &reading->values[places[i]];
+        const struct distinct *values = &reading->values[at];
         bool any = false;
 
         for (size_t k = 0; k < values->count; k++)
-            any |= is_life_value(reading, places[i], distinct_text(values, k));
+            any |= is_life_value(reading, at, distinct_text(values, k));
         if (any || values->incomplete)
-            words->columns[words->count++] = places[i];
+            words->columns[words->count++] = at;
         words->any |= any;
     }
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* life_words.h - Find the cells that say that a membership is for life.
  *
- * These are the end date, the status, the category, the class and a payment.  An export has
+ * These are the end date, the status, each category, the class and a payment.  An export has
  * only the first, because its other columns do not say whether a life membership still runs. */
 #ifndef CHAPTERCTL_LIFE_WORDS_H
 #define CHAPTERCTL_LIFE_WORDS_H
@@ -14,7 +14,7 @@ struct life_words {
     size_t end_at, entries_at; /* may be COLUMN_NONE */
     bool any; /* one of the counted values of the columns below has such a word */
     size_t count;
-    size_t columns[3]; /* those that may have one */
+    size_t columns[CSV_COLUMNS_MAX]; /* those that may have one */
     struct memo known;
 };
 
@@ -28,6 +28,8 @@ enum life_said {
  * entries_at is the column of paid_entries.h. */
 void life_words_begin(struct life_words *words, const struct reading *reading,
                       const struct payments *payments, size_t entries_at);
+/* Check whether `text` would say "for life" as this column's status, category or class. */
+bool life_words_match(const struct life_words *words, size_t at, struct slice text);
 enum life_said life_words_read(struct life_words *words, const struct csv_row *row);
 
 #endif

@@ -100,14 +100,15 @@ enum paid_entry paid_entries_read(const struct survey_column *column, struct sli
         return amount == AMOUNT_POSITIVE && !date_is_null(cell) ? ENTRY_SOME : ENTRY_NONE;
     if (choice_answer(cell) != ANSWER_UNKNOWN)
         return choice_answer(cell) == ANSWER_YES ? ENTRY_SOME : ENTRY_NONE;
-    /* Among amounts, a remark such as "will pay" is none. */
-    return column->amounts * 2 > column->filled || choice_is_nothing(cell) ? ENTRY_NONE
-                                                                           : ENTRY_SOME;
+    if (choice_is_nothing(cell))
+        return ENTRY_NONE;
+    return column->amounts * 2 > column->filled ? ENTRY_REMARK : ENTRY_SOME;
 }
 
 bool paid_entries_mean_paid(enum paid_entry entry, bool is_debt)
 {
-    return entry == ENTRY_PAID || entry == (is_debt ? ENTRY_NONE : ENTRY_SOME);
+    return entry == ENTRY_PAID ||
+           (is_debt ? entry == ENTRY_NONE || entry == ENTRY_REMARK : entry == ENTRY_SOME);
 }
 
 bool paid_entries_are_amounts(const struct survey_column *column)

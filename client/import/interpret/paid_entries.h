@@ -25,6 +25,7 @@ struct paid_entries paid_entries_find(const struct survey *survey);
 
 enum paid_entry {
     ENTRY_NONE = 1, /* an empty cell, a zero, a negative amount, a dash or "no" */
+    ENTRY_REMARK, /* another text among amounts, such as "will pay", which is no entry either */
     ENTRY_SOME,
     ENTRY_PAID,  /* a word such as "paid" or "waived", which means the same in any column */
     ENTRY_UNPAID /* or one such as "owes 25" */

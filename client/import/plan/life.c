@@ -90,6 +90,24 @@ static bool hold_back(struct import *import, const struct import_member *member)
     return true;
 }
 
+bool life_outlasts_word(const struct import *import)
+{
+    const struct life_words *words = &values_status_columns(import->row_values)->life_words;
+    const struct plan *plan = &import->plan;
+
+    if (values_row_status(import->row_values)->life_said != LIFE_UNSAID ||
+        plan_change_of(plan, import->columns.expires) != NULL ||
+        plan_status_after(plan, &import->columns) != MEMBER_ACTIVE)
+        return false;
+    for (size_t i = 0; i < plan->change_count; i++) {
+        const size_t at = values_source(import->row_values, plan->changes[i].column);
+
+        if (at != COLUMN_NONE && life_words_match(words, at, plan->changes[i].old))
+            return true;
+    }
+    return false;
+}
+
 void life_keep(struct import *import, const struct csv_row *row,
                const struct import_member *member)
 {

@@ -14,6 +14,9 @@ void life_next_row(struct import *import);
 /* Replace a member's end date by the end, in import->values and in the plan's stored term. */
 void life_prepare(struct import *import, const struct csv_row *row,
                   const struct import_member *member);
+/* Check whether the row replaces a category such as "Honorary", but gives an active member no
+ * end date. */
+bool life_outlasts_word(const struct import *import);
 /* Plan a member's row again if it must not end a life membership, or give one to a leaver. */
 void life_keep(struct import *import, const struct csv_row *row,
                const struct import_member *member);

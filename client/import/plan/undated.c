@@ -129,6 +129,28 @@ static void warn_of_renewal(struct import *import, uint64_t line)
         READING_TEXT(end->text));
 }
 
+/* A remark may mean either, as "cash" and "will pay" do.  That does not matter for a member who
+ * is already paid up until the list's date. */
+static void warn_of_remark(struct import *import, uint64_t line)
+{
+    const struct status_columns *columns = values_status_columns(import->row_values);
+    const struct row_status *says = values_row_status(import->row_values);
+    int32_t end;
+
+    if (says->payment_remark.size == 0 ||
+        (life_parse_end(import->plan.stored.expires, &end) && end >= columns->paid_until))
+        return;
+    import->counts.warnings++;
+    notices_add(
+        &import->notices, line, NULL, PAYMENT_UNCLEAR,
+        says->unpaid
+            ? N_("\"%.*s\" is no amount, so this member counts as not paid. If that is "
+                 "wrong, write \"paid\" or \"waived\" in the cell")
+            : N_("\"%.*s\" is no amount owed, so this member counts as paid. If that is "
+                 "wrong, write the amount in the cell"),
+        READING_TEXT(says->payment_remark));
+}
+
 bool undated_spares(const struct import *import, const struct import_member *member)
 {
     return member != NULL && values_status_columns(import->row_values)->entries.only_undated &&
@@ -140,9 +162,10 @@ void undated_count(struct undated *undated, struct import *import, uint64_t line
 {
     const struct plan *plan = &import->plan;
 
-    if (!values_row_status(import->row_values)->undated || plan->action == PLAN_REJECT ||
-        plan_status_after(plan, &import->columns) == MEMBER_LEFT ||
-        undated_spares(import, member))
+    if (plan->action == PLAN_REJECT || plan_status_after(plan, &import->columns) == MEMBER_LEFT)
+        return;
+    warn_of_remark(import, line);
+    if (!values_row_status(import->row_values)->undated || undated_spares(import, member))
         return;
     undated->any_changes |= plan->action != PLAN_SAME;
     if (member != NULL && plan->action == PLAN_CHANGE)
