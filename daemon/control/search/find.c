@@ -264,7 +264,8 @@ static bool matches(const struct search *search, const struct search_entry *entr
                 search->classes.chosen) &&
            (entry->link_note != LINK_NOTE_RENEWS_AT_HQ ||
             !ARGUMENT(search->request, renews_here)->flag) &&
-           entry->undated >= search->undated &&
+           undated_filter_passes(search->request->node, search->undated, entry->undated,
+                                 entry->id) &&
            (search->days == 0 || expires_soon(search, entry)) &&
            (!search->by_tag || search_entry_has_tag(entry, search->tag)) &&
            (search->field.name.size == 0 || has_choice(search, entry)) &&

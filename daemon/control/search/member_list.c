@@ -263,7 +263,8 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
         return OK;
     if (!is_in_country(&page->filter, &page->view) ||
         (page->filter.undated != UNDATED_NO &&
-         undated_filter_judge(&page->view) < page->filter.undated))
+         !undated_filter_passes(page->request->node, page->filter.undated,
+                                undated_filter_judge(&page->view), change->id)))
         return OK;
     if (page->like != NULL && !import_candidates_match(page->like, &page->view))
         return OK;

@@ -1,9 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* undated_filter.c - Look for a member's end in all tiers. */
 #include "daemon/control/search/undated_filter.h"
+#include "daemon/applications/hq_links.h"
 #include "daemon/control/request.h"
 #include "daemon/gate/mirror_mark.h"
+#include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "proto/members/application.h"
 #include "proto/members/life.h"
 
@@ -20,6 +25,32 @@ enum undated undated_filter_judge(const struct record_view *member)
         return UNDATED_NO;
     return record_view_text(member, mirror_mark_field(member->node), &text) ? UNDATED_MIRRORED
                                                                             : UNDATED_YES;
+}
+
+static bool is_for_life_at_home(struct node *node, const uint8_t id[ID_SIZE])
+{
+    struct linked_member member;
+    char home[CODE_SIZE];
+    struct change row;
+
+    if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &row) ||
+        !slice_copy_text(mp_map_text(row.value[TIER_HQ], HOME_FIELD), home, sizeof home))
+        return false;
+    const uint32_t feed = feeds_find(node, home);
+
+    if (feed == NO_PEER || !hq_links_find(node, feed, id, &member) ||
+        !typed_records_get(node, feed, RECORD_MEMBER, member.id, &row))
+        return false;
+    return life_is(history_end(
+        (struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] }));
+}
+
+/* The search index keeps the judgment, so that cannot depend on a chapter's row. */
+bool undated_filter_passes(struct node *node, enum undated least, enum undated judged,
+                           const uint8_t id[ID_SIZE])
+{
+    return least == UNDATED_NO ||
+           (judged >= least && !(node->self->is_hq && is_for_life_at_home(node, id)));
 }
 
 enum undated undated_filter_read(const struct request *request)

@@ -3,7 +3,8 @@
  *
  * These are this chapter's active members with neither an end date nor the mark of a life
  * member.  A linked member's end follows HQ's record, and a mirrored member's follows the list,
- * so they are left out. */
+ * so they are left out.  So is HQ's record of a chapter's life member, because a date in it
+ * would end that membership. */
 #ifndef CHAPTERD_CONTROL_SEARCH_UNDATED_FILTER_H
 #define CHAPTERD_CONTROL_SEARCH_UNDATED_FILTER_H
 
@@ -18,6 +19,9 @@ enum undated {
 };
 
 enum undated undated_filter_judge(const struct record_view *member);
+/* Check whether a member who was judged as `judged` passes the filter `least`. */
+bool undated_filter_passes(struct node *node, enum undated least, enum undated judged,
+                           const uint8_t id[ID_SIZE]);
 /* Read the argument "undated", which may be absent.  Return the least value that passes. */
 enum undated undated_filter_read(const struct request *request);
 
