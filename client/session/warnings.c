@@ -10,6 +10,8 @@
 #include "proto/base/words.h"
 #include "proto/fields.h"
 #include "proto/members/application.h"
+#include "proto/members/classes.h"
+#include "proto/members/link_rule.h"
 #include "proto/members/person.h"
 #include "proto/record.h"
 
@@ -149,4 +151,52 @@ void warnings_add_duplicates(struct session *session, json_t *result)
         (void)json_object_set(warnings_add(result, "likely-duplicate", field, text), "member",
                               json_object_get(member, "id"));
     }
+}
+
+static struct slice field_of(const json_t *member, const char *name)
+{
+    return slice_of_text(json_text(member, name));
+}
+
+/* Find the chapter's unlinked member with the name and the address in `fields`. */
+static json_t *find_at_chapter(struct session *session, const char *code, const json_t *fields)
+{
+    const char *email = json_text(fields, "email");
+    json_auto_t *reply = session_try(session, "members.list",
+                                     json_pack("{s:s, s:s}", "chapter", code, "search", email));
+
+    JSON_FOR_EACH (member, json_object_get(reply, "members"))
+        if (strcasecmp(json_text(member, "email"), email) == 0 &&
+            person_same_name(field_of(member, "name"), field_of(fields, "name")) &&
+            !hq_link_is_linked(hq_link_of(field_of(member, HQ_LINK_FIELD))))
+            return json_deep_copy(member);
+    return NULL;
+}
+
+json_t *warnings_foresee_link(struct session *session, const json_t *fields)
+{
+    struct applies_to named;
+
+    if (applies_to_parse(field_of(fields, APPLIES_TO_FIELD), &named) != OK ||
+        named.count == 0 || field_of(fields, "email").size == 0)
+        return NULL;
+    json_auto_t *member = find_at_chapter(session, named.codes[0], fields);
+    const enum member_status status = member_status_of(field_of(member, "status"));
+    const bool takes_kind = field_of(fields, "kind").size == 0 &&
+                            link_gives_kind(status, member_kind_of(field_of(member, "kind")));
+    const bool takes_class = field_of(fields, CLASS_FIELD).size == 0 &&
+                             link_gives_class(status, field_of(member, CLASS_FIELD));
+
+    if (!takes_kind && !takes_class)
+        return NULL;
+    json_auto_t *here = session_look_up(session, "status", "chapter", "hq");
+
+    if (!json_has_text(json_object_get(here, "node"), "role", "hq"))
+        return NULL;
+    return json_sprintf(
+        "the chapter %s already has this member, so the record here gets %s%s%s%s%s from "
+        "there. If that is out of date, edit the member here",
+        named.codes[0], takes_kind ? "kind=" : "", takes_kind ? json_text(member, "kind") : "",
+        takes_kind && takes_class ? " and " : "", takes_class ? CLASS_FIELD "=" : "",
+        takes_class ? json_text(member, CLASS_FIELD) : "");
 }

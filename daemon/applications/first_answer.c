@@ -31,8 +31,10 @@ bool first_answer_waits(struct node *node, const struct change *record, uint32_t
            is_unanswered(record, node->feeds->list[feed]->stored.origin);
 }
 
-/* Read the member with whom the first named chapter answers for the first time. */
-static bool read_answer(struct node *node, const struct change *record, struct layers *out)
+/* Read the member with whom the first named chapter answers for the first time.  An approval
+ * does not bring a former member's facts up to date, so the status is then "left". */
+static bool read_answer(struct node *node, const struct change *record, struct layers *out,
+                        enum member_status *out_status)
 {
     struct linked_member member;
     struct applies_to named;
@@ -53,6 +55,8 @@ static bool read_answer(struct node *node, const struct change *record, struct l
         return false;
     layers_read((struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },
                 out);
+    *out_status =
+        member.state.had_left ? MEMBER_LEFT : member_status_of(layers_get(out, "status").own);
     /* A restored record has no answers either, but its link is not new. */
     return member.link == HQ_LINK_EXTRA || !link_has_hq_layer(out);
 }
@@ -89,20 +93,20 @@ enum status first_answer_adopt(struct node *node, const struct change *record)
 {
     struct slice at_hq[TIERS_ALL];
     struct mp_writer fields;
+    enum member_status status;
     struct layers layers;
     uint8_t bytes[CLASS_NAME_SIZE + 64];
 
-    if (!read_answer(node, record, &layers) ||
+    if (!read_answer(node, record, &layers, &status) ||
         !typed_records_get_member(node, record->id, at_hq))
         return OK;
     const struct slice member_class = layers_get(&layers, CLASS_FIELD).own;
     const enum member_kind kind = member_kind_of(layers_get(&layers, "kind").own);
-    /* A firm stays a firm, but a former member's class may be long out of date. */
-    const bool takes_kind = kind > KIND_INDIVIDUAL && !member_class_is_decided(at_hq, "kind") &&
+    const bool takes_kind = link_gives_kind(status, kind) &&
+                            !member_class_is_decided(at_hq, "kind") &&
                             member_kind_of(history_text(at_hq, "kind")) == KIND_INDIVIDUAL;
     const bool takes_class =
-        member_status_of(layers_get(&layers, "status").own) == MEMBER_ACTIVE &&
-        class_name_is_valid(member_class) && member_class_in_use(node) &&
+        link_gives_class(status, member_class) && member_class_in_use(node) &&
         history_text(at_hq, CLASS_FIELD).size == 0 && !member_class_is_decided(at_hq, "class");
 
     if (!takes_kind && !takes_class)

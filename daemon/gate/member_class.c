@@ -65,10 +65,13 @@ void member_class_note_decision(struct node *node, const struct write_op *op)
     if (!node->self->is_hq || scratch->field_count >= RECORD_FIELDS_MAX - 3)
         return;
     const bool is_new = !fields_is_present(scratch);
-    const bool is_listed = is_new && mp_map_get(op->fields, APPLIES_TO_FIELD).size != 0 &&
-                           (op->source == FROM_LIST || op->source == FROM_MIRROR);
-    const bool no_class = is_listed && value_is_removal(mp_map_get(op->fields, CLASS_FIELD));
-    const bool has_kind = is_listed && mp_map_get(op->fields, "kind").size != 0;
+    const bool applies = is_new && mp_map_get(op->fields, APPLIES_TO_FIELD).size != 0;
+    const bool is_listed = op->source == FROM_LIST || op->source == FROM_MIRROR;
+    const bool is_entered = is_listed || op->source == FROM_HAND || op->source == FROM_PUT;
+    /* A form sends an empty class if nobody has chosen one, so only a list can deny a class. */
+    const bool no_class =
+        applies && is_listed && value_is_removal(mp_map_get(op->fields, CLASS_FIELD));
+    const bool has_kind = applies && is_entered && mp_map_text(op->fields, "kind").size != 0;
 
     if ((no_class && has_kind) || (!is_new && takes_value_away(scratch)))
         fields_set(scratch, DECIDED_FIELD,

@@ -27,6 +27,7 @@ struct link_state link_state_of(struct slice fields)
     state.dropped = strstr(rest, " dropped") != NULL;
     state.held = strstr(rest, " held") != NULL;
     state.keeps_end = strstr(rest, " end") != NULL;
+    state.had_left = strstr(rest, " former") != NULL;
     if ((rest = strstr(rest, " after ")) != NULL)
         state.rank = (unsigned)(strtoul(rest + strlen(" after "), NULL, 10) % APPLIES_TO_MAX);
     return state;
@@ -38,6 +39,8 @@ const char *link_state_format(struct link_state state, char out[LINK_STATE_SIZE]
                    state.since_s, state.dropped ? " dropped" : "", state.held ? " held" : "");
     if (state.keeps_end)
         text_add(out, LINK_STATE_SIZE, " end");
+    if (state.had_left)
+        text_add(out, LINK_STATE_SIZE, " former");
     if (state.rank != 0)
         text_add(out, LINK_STATE_SIZE, " after %u", state.rank);
     return out;
@@ -51,6 +54,17 @@ bool link_is_gone(const struct link_terms *terms)
 bool link_hq_charges(enum fee fee, struct slice hq_expires)
 {
     return fee == FEE_HQ || (fee == FEE_UNSET && hq_expires.size != 0);
+}
+
+/* A firm stays a firm, but a former member's other facts may be long out of date. */
+bool link_gives_kind(enum member_status status, enum member_kind kind)
+{
+    return kind == KIND_ORGANIZATION || (kind == KIND_AFFILIATE && status == MEMBER_ACTIVE);
+}
+
+bool link_gives_class(enum member_status status, struct slice member_class)
+{
+    return status == MEMBER_ACTIVE && class_name_is_valid(member_class);
 }
 
 bool link_has_hq_layer(const struct layers *layers)

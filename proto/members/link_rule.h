@@ -17,6 +17,7 @@ struct link_state {
     bool dropped;       /* HQ's record no longer names the chapter */
     bool held;          /* the row keeps its values until the operator confirms (R29.13) */
     bool keeps_end;     /* the chapter's end date is the one that HQ's removed record left */
+    bool had_left;      /* when the link began, the person was a former member of the chapter */
     unsigned rank;      /* how many chapters HQ's record names before this one */
     uint64_t applied_s; /* when HQ's record last began to name the chapter */
     uint64_t since_s;   /* when the row stopped counting on its own; 0: it never did */
@@ -47,6 +48,10 @@ const char *link_state_format(struct link_state state, char out[LINK_STATE_SIZE]
 /* Check whether HQ has no such member, so that the chapter's layer stands alone. */
 bool link_is_gone(const struct link_terms *terms);
 bool link_hq_charges(enum fee fee, struct slice hq_expires);
+/* Check whether a chapter's member with this status passes the kind, or the class, to a record
+ * at HQ that does not say it (R29.16). */
+bool link_gives_kind(enum member_status status, enum member_kind kind);
+bool link_gives_class(enum member_status status, struct slice member_class);
 /* Check whether HQ's layer has arrived. */
 bool link_has_hq_layer(const struct layers *layers);
 /* Check whether the chapter `code` has entered this member itself, and not only answered. */

@@ -54,6 +54,57 @@ def test_hq_takes_the_class_and_the_kind_once():
         equal(record(hq, people[1])["kind"], "individual")
 
 
+def test_an_affiliate_becomes_an_individual():
+    with federation() as (f, hq, fr):
+        fr.add(**row("Ida Graf", kind="affiliate"))
+        fr.add(**row("Omar Joly", kind="affiliate"))
+        fr.add(**row("Tom Ford", kind="affiliate", status="lapsed", expires="2029-12-31"))
+        people = [sign_up(hq, "Ida Graf", "fr"), sign_up(hq, "Omar Joly", "fr", kind="individual"),
+                  sign_up(hq, "Tom Ford", "fr")]
+        equal([answered(hq, person)["kind"] for person in people],
+              ["affiliate", "individual", "individual"])
+
+
+def test_a_returning_member_brings_no_old_class():
+    with federation() as (f, hq, fr):
+        fr.add(**row("Ida Graf", kind="affiliate", member_class="student", status="left"))
+        fr.add(**row("Acme Ltd", kind="organization", status="left"))
+        people = [sign_up(hq, name, "fr") for name in ("Ida Graf", "Acme Ltd")]
+        for person in people:
+            linked(fr, person, status="pending")
+            hq.ctl("members", "edit", person, "country=LU")  # HQ's layer is written again
+            linked(fr, person, country="LU")
+            approve(fr, person)
+        equal([(x["kind"], x.get("member_class")) for x in (answered(hq, p) for p in people)],
+              [("individual", None), ("organization", None)])
+
+
+def test_hq_is_told_what_it_takes():
+    def add(name, *fields):
+        words = ["%s=%s" % pair for pair in row(name, applies_to="fr").items()]
+        result = hq.json("members", "add", *words, *fields)
+        return [x["text"].split(". ")[0] for x in result.get("warnings", [])]
+
+    with federation() as (f, hq, fr):
+        for name in "Ida Graf", "Omar Joly":
+            fr.add(**row(name, member_class="student", kind="affiliate"))
+        for name in "Acme Ltd", "Bolt Ltd":
+            fr.add(**row(name, kind="organization"))
+        f.agree()
+        f.hq_has_all()
+        equal(add("Ida Graf"), ["the chapter fr already has this member, so the record here gets "
+                                "kind=affiliate and member_class=student from there"])
+        equal(add("Omar Joly", "kind=individual", "member_class=regular"), [])
+        equal(add("Tom Ford"), [])
+        listed = [row("Acme Ltd", applies_to="fr", expires=THIS, kind=""),
+                  row("Bolt Ltd", applies_to="fr", expires=THIS, kind="individual")]
+        warning, = load(hq, listed)["warnings"]
+        check(": 1, such as Acme Ltd." in warning["text"], warning)
+        people = {x["name"]: x["id"] for x in hq.json("export")}
+        equal([answered(hq, people[x["name"]])["kind"] for x in listed],
+              ["organization", "individual"])
+
+
 def test_a_later_answer_gives_no_class():
     with federation() as (f, hq, fr):
         ida = fr.add(**row("Ida Graf"))["id"]
@@ -159,6 +210,17 @@ def test_a_linked_member_needs_no_end_date():
             fr.add(**row(name, expires=None))
         linked(fr, sign_up(hq, "Ida Graf", "fr", expires="life"), hq_link="home")
         equal([x["name"] for x in fr.json("members", "list", "--undated")], ["Tom Ford"])
+
+
+def test_hq_dates_no_life_member_of_a_chapter():
+    with federation() as (f, hq, fr):
+        fr.add(**row("Ida Graf", expires="life"))
+        fr.add(**row("Tom Ford", expires=None))
+        for name in "Ida Graf", "Tom Ford":
+            becomes(hq, sign_up(hq, name, "fr", expires=None), home="fr")
+        equal([x["name"] for x in hq.json("members", "list", "--undated")], ["Tom Ford"])
+        equal(hq.ask("members.find", undated=True, wait_ms=5000)["found"], 1)
+        equal(len(hq.json("members", "renew", "--undated")), 1)
 
 
 def test_hqs_end_date_stays():

@@ -111,6 +111,18 @@ def undo_what_hq_took(browser: Browser, hq: Node, fr: Node) -> None:
     becomes(hq, lea, member_class=None)
 
 
+def add_a_firm(browser: Browser, hq: Node, fr: Node) -> None:
+    fr.add(name="Acme Ltd", email="acme@example.org", kind="organization")
+    browser.open("add")
+    browser.type("#field-name", "Acme Ltd")
+    browser.type("#field-email", "acme@example.org")
+    browser.choose(".membership select[id^=field-own]", "fr")
+    browser.press("Add member")
+    browser.sees("#message", "Acme Ltd was added")
+    firm, = (x["id"] for x in hq.json("export") if x["name"] == "Acme Ltd")
+    becomes(hq, firm, answers="fr:active", kind="organization")
+
+
 def test_life_members():
     with Dated(begins="2031-03-10 12:00") as f:
         f.hq.ctl("members", "year", "ends=12-31")
@@ -124,6 +136,7 @@ def test_life_members():
             browser.is_well()
         with browser_of(f.hq) as browser:
             undo_what_hq_took(browser, f.hq, fr)
+            add_a_firm(browser, f.hq, fr)
 
 
 if __name__ == "__main__":

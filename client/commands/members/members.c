@@ -14,6 +14,7 @@
 #include "client/output/table.h"
 #include "client/session/warnings.h"
 #include "proto/fields.h"
+#include "proto/members/application.h"
 #include "proto/members/mirrored.h"
 #include "proto/record.h"
 
@@ -98,6 +99,10 @@ static void print_applied(struct session *session, json_t *line, const char *don
 static enum exit_code apply_one(struct session *session, json_t *args, json_t *operation,
                                 const char *done)
 {
+    json_auto_t *taken =
+        strcmp(done, "added") == 0
+            ? warnings_foresee_link(session, json_object_get(operation, "fields"))
+            : NULL;
     json_t *reply = NULL;
     json_t *result;
     enum exit_code code;
@@ -120,6 +125,8 @@ static enum exit_code apply_one(struct session *session, json_t *args, json_t *o
                            name);
     }
     written_explain_older(reply, operation, result);
+    if (taken != NULL)
+        (void)warnings_add(result, "links-take-class", APPLIES_TO_FIELD, json_incref(taken));
     if (json_flag(result, "ok"))
         print_applied(session, result, done);
     else

@@ -129,6 +129,9 @@ export class Draft {
         }
         if (!this.#exists) {
             fields.expires ??= null; /* or the daemon would fill in the date that the user has cleared */
+            if (fields.kind === "individual") {
+                delete fields.kind; /* the form's default must not overrule a chapter that knows a firm */
+            }
         }
         try {
             return await change({ op: "put", id: this.id, fields, expect, again });
