@@ -97,15 +97,25 @@ def test_words_about_something_else(c):
 
 
 @story
-def test_any_category_says_it(c):
-    amounts = "--answer", "has_paid = entry in Amount", "--answer", "paid_until = " + THIS
-    roles = [("Life member", ""), ("Fee waived", ""), ("Regular", ""), *[("Regular", "25")] * 9]
-    load(c.node, [{"Name": x["name"], "E-mail": x["email"], "Role": "Member", "Category": category,
-                   "Amount": amount} for x, (category, amount) in zip(c.people, roles)],
-         *amounts, "--answer", "active = Fee waived in Category")
-    found = {x["name"]: (x["status"], x.get("expires"), MARK in x) for x in members(c.node)}
-    equal([found[x["name"]] for x in c.people[:3]],
-          [("active", None, True), ("active", THIS, False), ("lapsed", None, False)])
+def test_which_of_several_categories_says_it(c):
+    def result_of(*answers):
+        result = load(c.node, listed, *answers)
+        found = {x["name"]: (x["status"], x.get("expires"), MARK in x) for x in members(c.node)}
+        return ([found[x["name"]] for x in c.people[:4]],
+                [x["name"] for x in result.get("warnings", []) if x["code"] == "payment-unclear"])
+
+    cells = [("Life member", "", ""), ("Fee waived", "", ""), ("Regular", "Life Sciences", ""),
+             ("Regular", "Honorary", ""), *[("Regular", "", "25")] * 8]
+    listed = [{"Name": x["name"], "E-mail": x["email"], "Role": "Member", "Category": category,
+               "Group": group, "Amount": amount}
+              for x, (category, group, amount) in zip(c.people, cells)]
+    life, paid, lapsed = ("active", None, True), ("active", THIS, False), ("lapsed", None, False)
+    equal(result_of("--answer", "has_paid = entry in Amount", "--answer", "paid_until = " + THIS,
+                    "--answer", "active = Fee waived in Category",
+                    "--answer", "active = Life Sciences in Group"),
+          ([life, paid, lapsed, lapsed], [listed[3]["Name"]]))
+    listed[2]["Group"] = ""
+    equal(result_of("--answer", "category = Group"), ([life, paid, lapsed, life], []))
 
 
 @story

@@ -4,6 +4,7 @@
 
 #include "client/import/interpret/class_column.h"
 #include "client/import/interpret/columns.h"
+#include "client/import/languages/vocabulary.h"
 #include "client/import/text.h"
 #include "proto/base/date.h"
 
@@ -18,17 +19,24 @@ static bool is_life_value(const struct reading *reading, size_t at, struct slice
            (named != NULL && choice_is_for_life(slice_of_text(class_label(named))));
 }
 
-static bool describes_membership(const struct reading *reading, size_t at)
+static bool decides(const struct survey *survey, size_t at)
 {
-    const enum column_holds holds = reading->survey->column[at].holds;
+    const struct survey_column *column = &survey->column[at];
 
-    return !reading->exported &&
-           (holds == HOLDS_STATUS || holds == HOLDS_CATEGORY || at == reading->class_at);
+    return column->holds == HOLDS_STATUS ||
+           (column->holds == HOLDS_CATEGORY &&
+            (column->chosen || at == survey_find(survey, HOLDS_CATEGORY) ||
+             vocabulary_has("main_category", columns_cell(survey->header, at))));
+}
+
+static bool is_read(const struct life_words *words, size_t at)
+{
+    return !words->reading->exported && (words->decides[at] || at == words->reading->class_at);
 }
 
 bool life_words_match(const struct life_words *words, size_t at, struct slice text)
 {
-    return describes_membership(words->reading, at) && is_life_value(words->reading, at, text);
+    return is_read(words, at) && is_life_value(words->reading, at, text);
 }
 
 void life_words_begin(struct life_words *words, const struct reading *reading,
@@ -39,7 +47,8 @@ void life_words_begin(struct life_words *words, const struct reading *reading,
     words->entries_at = entries_at;
     words->end_at = survey_find(reading->survey, HOLDS_EXPIRES);
     for (size_t at = 0; at < reading->survey->count; at++) {
-        if (!describes_membership(reading, at))
+        words->decides[at] = decides(reading->survey, at);
+        if (!is_read(words, at))
             continue;
         const struct distinct *values = &reading->values[at];
         bool any = false;
@@ -94,4 +103,15 @@ enum life_said life_words_read(struct life_words *words, const struct csv_row *r
             return LIFE_SAID_BESIDE;
     }
     return LIFE_UNSAID;
+}
+
+size_t life_words_find_ignored(struct life_words *words, const struct csv_row *row)
+{
+    const struct survey *survey = words->reading->survey;
+
+    for (size_t at = 0; at < survey->count && !words->reading->exported; at++)
+        if (survey->column[at].holds == HOLDS_CATEGORY && !is_read(words, at) &&
+            says_life(words, row, at))
+            return at;
+    return COLUMN_NONE;
 }

@@ -102,13 +102,20 @@ enum paid_entry paid_entries_read(const struct survey_column *column, struct sli
         return choice_answer(cell) == ANSWER_YES ? ENTRY_SOME : ENTRY_NONE;
     if (choice_is_nothing(cell))
         return ENTRY_NONE;
-    return column->amounts * 2 > column->filled ? ENTRY_REMARK : ENTRY_SOME;
+    return column->amounts * 2 > column->filled ? ENTRY_REMARK : ENTRY_TEXT;
 }
 
 bool paid_entries_mean_paid(enum paid_entry entry, bool is_debt)
 {
-    return entry == ENTRY_PAID ||
-           (is_debt ? entry == ENTRY_NONE || entry == ENTRY_REMARK : entry == ENTRY_SOME);
+    if (entry == ENTRY_PAID || entry == ENTRY_UNPAID)
+        return entry == ENTRY_PAID;
+    return (entry == ENTRY_SOME || entry == ENTRY_TEXT) != is_debt;
+}
+
+bool paid_entries_is_unclear(const struct survey_column *column, enum paid_entry entry,
+                             bool is_debt)
+{
+    return entry == ENTRY_REMARK || (entry == ENTRY_TEXT && (is_debt || column->amounts > 0));
 }
 
 bool paid_entries_are_amounts(const struct survey_column *column)

@@ -3,6 +3,7 @@
 #include "client/import/plan/undated.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/row_status.h"
@@ -129,26 +130,50 @@ static void warn_of_renewal(struct import *import, uint64_t line)
         READING_TEXT(end->text));
 }
 
-/* A remark may mean either, as "cash" and "will pay" do.  That does not matter for a member who
- * is already paid up until the list's date. */
 static void warn_of_remark(struct import *import, uint64_t line)
 {
-    const struct status_columns *columns = values_status_columns(import->row_values);
     const struct row_status *says = values_row_status(import->row_values);
-    int32_t end;
 
-    if (says->payment_remark.size == 0 ||
-        (life_parse_end(import->plan.stored.expires, &end) && end >= columns->paid_until))
-        return;
     import->counts.warnings++;
     notices_add(
         &import->notices, line, NULL, PAYMENT_UNCLEAR,
         says->unpaid
-            ? N_("\"%.*s\" is no amount, so this member counts as not paid. If that is "
+            ? N_("\"%.*s\" is no amount, and this member counts as not paid. If that is "
                  "wrong, write \"paid\" or \"waived\" in the cell")
-            : N_("\"%.*s\" is no amount owed, so this member counts as paid. If that is "
-                 "wrong, write the amount in the cell"),
+            : N_("\"%.*s\" is no amount, and this member counts as paid. If that is "
+                 "wrong, write \"unpaid\" in the cell"),
         READING_TEXT(says->payment_remark));
+}
+
+static void warn_of_ignored_life(struct import *import, uint64_t line)
+{
+    const size_t at = values_row_status(import->row_values)->ignored_life_at;
+    char label[CLAIMS_LABEL_SIZE];
+
+    (void)claims_label(values_reading(import->row_values)->survey, at, label);
+    import->counts.warnings++;
+    notices_add(&import->notices, line, NULL, PAYMENT_UNCLEAR,
+                "this member counts as not paid, although \"%s\" says \"%.*s\". If that column "
+                "gives the kind of membership, add the answer: category = %s",
+                label, READING_TEXT(columns_cell(import->file_row, at)), label);
+}
+
+/* An unclear row does not matter for a member who is already paid up until the list's date. */
+static void warn_if_unclear(struct import *import, uint64_t line)
+{
+    const struct row_status *says = values_row_status(import->row_values);
+    const int32_t paid_until = values_status_columns(import->row_values)->paid_until;
+    int32_t end;
+
+    if ((says->payment_remark.size == 0 &&
+         (!says->unpaid || says->ignored_life_at == COLUMN_NONE)) ||
+        (life_parse_end(import->plan.stored.expires, &end) &&
+         end >= MAX(paid_until, values_reading(import->row_values)->node_today)))
+        return;
+    if (says->payment_remark.size > 0)
+        warn_of_remark(import, line);
+    else
+        warn_of_ignored_life(import, line);
 }
 
 bool undated_spares(const struct import *import, const struct import_member *member)
@@ -164,7 +189,7 @@ void undated_count(struct undated *undated, struct import *import, uint64_t line
 
     if (plan->action == PLAN_REJECT || plan_status_after(plan, &import->columns) == MEMBER_LEFT)
         return;
-    warn_of_remark(import, line);
+    warn_if_unclear(import, line);
     if (!values_row_status(import->row_values)->undated || undated_spares(import, member))
         return;
     undated->any_changes |= plan->action != PLAN_SAME;
