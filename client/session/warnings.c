@@ -173,18 +173,36 @@ static json_t *find_at_chapter(struct session *session, const char *code, const 
     return NULL;
 }
 
-json_t *warnings_foresee_link(struct session *session, const json_t *fields)
+/* Return the fields that the record will have after the operation. */
+static json_t *fields_after(struct session *session, const json_t *operation)
 {
+    const char *id = json_text(operation, "id");
+    json_auto_t *stored =
+        id[0] == '\0' ? NULL : session_look_up(session, "members.get", "id", id);
+    json_t *fields = json_object();
+
+    (void)json_object_update(fields, json_object_get(stored, "member"));
+    (void)json_object_update(fields, json_object_get(operation, "fields"));
+    return fields;
+}
+
+json_t *warnings_foresee_link(struct session *session, const json_t *operation)
+{
+    const json_t *given = json_object_get(operation, "fields");
     struct applies_to named;
 
-    if (applies_to_parse(field_of(fields, APPLIES_TO_FIELD), &named) != OK ||
-        named.count == 0 || field_of(fields, "email").size == 0)
+    if (applies_to_parse(field_of(given, APPLIES_TO_FIELD), &named) != OK || named.count == 0)
+        return NULL;
+    json_auto_t *fields = fields_after(session, operation);
+
+    if (field_of(fields, "email").size == 0)
         return NULL;
     json_auto_t *member = find_at_chapter(session, named.codes[0], fields);
     const enum member_status status = member_status_of(field_of(member, "status"));
-    const bool takes_kind = field_of(fields, "kind").size == 0 &&
+    const bool takes_kind = field_of(given, "kind").size == 0 &&
+                            member_kind_of(field_of(fields, "kind")) <= KIND_INDIVIDUAL &&
                             link_gives_kind(status, member_kind_of(field_of(member, "kind")));
-    const bool takes_class = field_of(fields, CLASS_FIELD).size == 0 &&
+    const bool takes_class = json_object_get(fields, CLASS_FIELD) == NULL &&
                              link_gives_class(status, field_of(member, CLASS_FIELD));
 
     if (!takes_kind && !takes_class)

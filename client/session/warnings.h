@@ -19,10 +19,9 @@ void warnings_report_fields(struct session *session, const struct options *optio
 json_t *warnings_add(json_t *result, const char *code, const char *field, json_t *text);
 /* Add a warning to the result for each likely duplicate of its member. */
 void warnings_add_duplicates(struct session *session, json_t *result);
-/* Return a warning's text if a new record with these fields at HQ will take a class or a kind
- * from its first chapter, and otherwise NULL.  Call this before the write, which begins the
- * link. */
-json_t *warnings_foresee_link(struct session *session, const json_t *fields);
+/* Return a warning's text if the operation names a chapter from which HQ's record will take a
+ * class or a kind, and otherwise NULL.  Call this before the write, which begins the link. */
+json_t *warnings_foresee_link(struct session *session, const json_t *operation);
 /* Warn if a mirrored list will take back one of these operations, each {id?, fields?}.  Call
  * this before a status or consent changes.  Return true after a warning, or without a list. */
 bool warnings_report_mirror(struct session *session, const json_t *ops);

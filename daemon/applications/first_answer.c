@@ -18,10 +18,7 @@
 
 static bool is_unanswered(const struct change *record, const char *code)
 {
-    const struct slice word =
-        application_answer(mp_map_text(record->value[TIER_HQ], ANSWERS_FIELD), code);
-
-    return word.size == 0 || member_status_of(word) == MEMBER_PENDING;
+    return application_is_unanswered(mp_map_text(record->value[TIER_HQ], ANSWERS_FIELD), code);
 }
 
 bool first_answer_waits(struct node *node, const struct change *record, uint32_t feed,

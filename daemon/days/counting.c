@@ -199,7 +199,7 @@ static struct standing standing_at(const struct walk *walk, const struct change 
         standing.is_active |= status == MEMBER_ACTIVE;
         standing.is_paid |=
             link_facts_status(record, &row, year, walk->counting->date) == MEMBER_ACTIVE;
-        standing.has_end |= counting_has_end(values);
+        standing.has_end |= year.fee != FEE_HQ && counting_has_end(values);
     }
     return standing;
 }

@@ -58,6 +58,35 @@ static bool takes_value_away(struct write_scratch *scratch)
             member_kind_of(kind.text) == KIND_INDIVIDUAL);
 }
 
+/* Check whether the record names a chapter that has not answered yet. */
+static bool awaits_answer(struct write_scratch *scratch)
+{
+    struct applies_to named;
+
+    return applies_to_parse(fields_edit(scratch, APPLIES_TO_FIELD).text, &named) == OK &&
+           named.count > 0 &&
+           application_is_unanswered(fields_edit(scratch, ANSWERS_FIELD).text, named.codes[0]);
+}
+
+static bool mentions(struct slice decided, const char *word)
+{
+    return decided.size != 0 && memmem(decided.data, decided.size, word, strlen(word)) != NULL;
+}
+
+static void add_decision(struct write_scratch *scratch, bool of_class, bool of_kind)
+{
+    const struct slice before = fields_edit(scratch, DECIDED_FIELD).text;
+
+    of_class |= mentions(before, "class");
+    of_kind |= mentions(before, "kind");
+    fields_set(scratch, DECIDED_FIELD,
+               slice_of_text(of_class && of_kind ? "\xaa"
+                                                   "class kind"
+                             : of_class          ? "\xa5"
+                                                   "class"
+                                                 : "\xa4kind"));
+}
+
 void member_class_note_decision(struct node *node, const struct write_op *op)
 {
     struct write_scratch *scratch = &node->batch->scratch;
@@ -65,31 +94,30 @@ void member_class_note_decision(struct node *node, const struct write_op *op)
     if (!node->self->is_hq || scratch->field_count >= RECORD_FIELDS_MAX - 3)
         return;
     const bool is_new = !fields_is_present(scratch);
-    const bool applies = is_new && mp_map_get(op->fields, APPLIES_TO_FIELD).size != 0;
-    const bool is_listed = op->source == FROM_LIST || op->source == FROM_MIRROR;
-    const bool is_entered = is_listed || op->source == FROM_HAND || op->source == FROM_PUT;
-    /* A form sends an empty class if nobody has chosen one, so only a list can deny a class. */
-    const bool no_class =
-        applies && is_listed && value_is_removal(mp_map_get(op->fields, CLASS_FIELD));
-    const bool has_kind = applies && is_entered && mp_map_text(op->fields, "kind").size != 0;
 
-    if ((no_class && has_kind) || (!is_new && takes_value_away(scratch)))
-        fields_set(scratch, DECIDED_FIELD,
-                   slice_of_text("\xaa"
-                                 "class kind"));
-    else if (no_class)
-        fields_set(scratch, DECIDED_FIELD,
-                   slice_of_text("\xa5"
-                                 "class"));
-    else if (has_kind)
-        fields_set(scratch, DECIDED_FIELD, slice_of_text("\xa4kind"));
+    if (!is_new && takes_value_away(scratch)) {
+        add_decision(scratch, true, true);
+        return;
+    }
+    const bool by_hand = op->source == FROM_HAND;
+    const bool by_list = op->source == FROM_LIST || op->source == FROM_MIRROR;
+
+    if (!(by_hand || (is_new && (by_list || op->source == FROM_PUT))) ||
+        !awaits_answer(scratch))
+        return;
+    /* A form that adds a person sends an empty class if nobody has chosen one. */
+    const bool no_class = (by_list || !is_new) &&
+                          mp_map_get(op->fields, CLASS_FIELD).size != 0 &&
+                          mp_map_text(op->fields, CLASS_FIELD).size == 0;
+    const bool has_kind = mp_map_text(op->fields, "kind").size != 0;
+
+    if (no_class || has_kind)
+        add_decision(scratch, no_class, has_kind);
 }
 
 bool member_class_is_decided(const struct slice values[TIERS_ALL], const char *word)
 {
-    const struct slice decided = history_text(values, DECIDED_FIELD);
-
-    return decided.size != 0 && memmem(decided.data, decided.size, word, strlen(word)) != NULL;
+    return mentions(history_text(values, DECIDED_FIELD), word);
 }
 
 enum status member_class_publish(struct node *node, const struct classes *classes)

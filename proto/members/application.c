@@ -164,3 +164,10 @@ bool application_has_derived_id(const char *code, const uint8_t id[ID_SIZE], str
     application_member_id(person, code, made);
     return memcmp(made, id, ID_SIZE) == 0;
 }
+
+bool application_is_unanswered(struct slice answers, const char *code)
+{
+    const struct slice word = application_answer(answers, code);
+
+    return word.size == 0 || member_status_of(word) == MEMBER_PENDING;
+}

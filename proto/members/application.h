@@ -50,6 +50,8 @@ bool applies_to_includes(struct slice text, struct slice other);
 const char *applies_to_format(const struct applies_to *list, char out[APPLIES_TO_TEXT_SIZE]);
 /* Return a chapter's word in the field "answers", or an empty slice. */
 struct slice application_answer(struct slice answers, const char *code);
+/* Check whether that word is missing or "pending". */
+bool application_is_unanswered(struct slice answers, const char *code);
 
 /* Cut the next "code:time" off the field "chapterd:applied".  Return false at its end. */
 bool application_next_time(struct slice *applied, char out_code[CODE_SIZE],

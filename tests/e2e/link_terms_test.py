@@ -105,6 +105,24 @@ def test_hq_is_told_what_it_takes():
               ["organization", "individual"])
 
 
+def test_hq_overrules_the_chapter_before_it_answers():
+    with federation() as (f, hq, fr):
+        for name in "Ida Graf", "Omar Joly":
+            fr.add(**row(name, member_class="student", kind="affiliate"))
+        f.agree()
+        f.hq_has_all()
+        fr.stop()
+        people = [hq.add(**row(name))["id"] for name in ("Ida Graf", "Omar Joly")]
+        for person in people:
+            warning, = hq.json("members", "edit", person, "applies_to=fr")["warnings"]
+            equal(warning["code"], "links-take-class")
+            hq.ctl("members", "edit", person, "kind=individual")
+        hq.ctl("members", "edit", people[0], "member_class=")
+        fr.start()
+        equal([(x["kind"], x.get("member_class")) for x in (answered(hq, p) for p in people)],
+              [("individual", None), ("individual", "student")])
+
+
 def test_a_later_answer_gives_no_class():
     with federation() as (f, hq, fr):
         ida = fr.add(**row("Ida Graf"))["id"]
@@ -221,6 +239,16 @@ def test_hq_dates_no_life_member_of_a_chapter():
         equal([x["name"] for x in hq.json("members", "list", "--undated")], ["Tom Ford"])
         equal(hq.ask("members.find", undated=True, wait_ms=5000)["found"], 1)
         equal(len(hq.json("members", "renew", "--undated")), 1)
+        fr.ctl("members", "year", "fee=hq")  # so the chapter's mark says nothing about the fee
+        f.agree()
+        f.hq_has_all()
+        equal([x["name"] for x in hq.json("members", "list", "--undated")], ["Ida Graf"])
+        hq.ctl("days", "declare", "2031-04-15", "--for", "election", "--paid-up")
+        f.agree()
+        f.pass_to("2031-04-15")
+        f.signed("2031-04-15")
+        equal([(x["name"], x["doubt"]) for x in hq.json("days", "show", "2031-04-15", "--names")],
+              [("Ida Graf", "undated")])
 
 
 def test_hqs_end_date_stays():

@@ -99,10 +99,7 @@ static void print_applied(struct session *session, json_t *line, const char *don
 static enum exit_code apply_one(struct session *session, json_t *args, json_t *operation,
                                 const char *done)
 {
-    json_auto_t *taken =
-        strcmp(done, "added") == 0
-            ? warnings_foresee_link(session, json_object_get(operation, "fields"))
-            : NULL;
+    json_auto_t *taken = warnings_foresee_link(session, operation);
     json_t *reply = NULL;
     json_t *result;
     enum exit_code code;

@@ -6,6 +6,7 @@
 #include "daemon/gate/mirror_mark.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/own/year.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -38,7 +39,8 @@ static bool is_for_life_at_home(struct node *node, const uint8_t id[ID_SIZE])
         return false;
     const uint32_t feed = feeds_find(node, home);
 
-    if (feed == NO_PEER || !hq_links_find(node, feed, id, &member) ||
+    if (feed == NO_PEER || year_of_feed(node, feed).fee == FEE_HQ ||
+        !hq_links_find(node, feed, id, &member) ||
         !typed_records_get(node, feed, RECORD_MEMBER, member.id, &row))
         return false;
     return life_is(history_end(
