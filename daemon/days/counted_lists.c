@@ -86,6 +86,9 @@ static enum status put_list(struct node *node, const char *name,
 
 bool counted_lists_lacks_dates(struct counted_list list, const struct tally_record *record)
 {
+    /* A version that counts those past the grace period also says if its dates are private. */
+    if (record->has_past_grace && !record->private_dates)
+        return false;
     for (size_t i = 0; i < list.count; i++)
         if (!(list.entries[i].flags & (ENTRY_UNDATED | ENTRY_ERASED)))
             return false;

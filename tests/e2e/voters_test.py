@@ -196,6 +196,23 @@ def test_hq_is_off_and_chapters_withhold():
         f.hurry_until(lambda: "de1" in names(hq, 4), MENDED, "de shares its names")
 
 
+def test_blank_end_dates_are_not_withheld():
+    """The only member with an end date has changed before HQ makes its list."""
+    with Dated(begins="2031-12-10 12:00") as f:
+        hq, fr = f.hq, f.join("fr")
+        declare(f)
+        add(fr, "Undated", expires=None)
+        late = add(fr, "Late", **UNPAID)
+        settle(f)
+        hq.stop()
+        f.pass_to("2032-01-03")
+        fr.ctl("members", "edit", late, "status=left")
+        hq.start()
+        f.signed(DAY)
+        hq.ctl("days", "close", DAY)
+        equal(names(hq), "Undated")
+
+
 def test_voters_get_other_records():
     with Dated(begins="2031-12-10 12:00") as f:
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
@@ -287,5 +304,6 @@ def test_a_stopped_list_is_remembered():
 
 if __name__ == "__main__":
     main(test_review_and_list, test_hq_is_off_and_chapters_withhold,
+         test_blank_end_dates_are_not_withheld,
          test_a_stopped_list_is_remembered, test_a_restored_hq_knows_what_is_uncertain,
          test_voters_get_other_records, test_only_what_differs_is_in_doubt)
