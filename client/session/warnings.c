@@ -162,15 +162,19 @@ static struct slice field_of(const json_t *member, const char *name)
 static json_t *find_at_chapter(struct session *session, const char *code, const json_t *fields)
 {
     const char *email = json_text(fields, "email");
-    json_auto_t *reply = session_try(session, "members.list",
-                                     json_pack("{s:s, s:s}", "chapter", code, "search", email));
+    json_auto_t *args = json_pack("{s:s, s:s}", "chapter", code, "search", email);
 
-    JSON_FOR_EACH (member, json_object_get(reply, "members"))
-        if (strcasecmp(json_text(member, "email"), email) == 0 &&
-            person_same_name(field_of(member, "name"), field_of(fields, "name")) &&
-            !hq_link_is_linked(hq_link_of(field_of(member, HQ_LINK_FIELD))))
-            return json_deep_copy(member);
-    return NULL;
+    for (;;) {
+        json_auto_t *page = session_try(session, "members.list", json_copy(args));
+
+        JSON_FOR_EACH (member, json_object_get(page, "members"))
+            if (strcasecmp(json_text(member, "email"), email) == 0 &&
+                person_same_name(field_of(member, "name"), field_of(fields, "name")) &&
+                !hq_link_is_linked(hq_link_of(field_of(member, HQ_LINK_FIELD))))
+                return json_deep_copy(member);
+        if (json_object_set(args, "cursor", json_object_get(page, "cursor")) != 0)
+            return NULL; /* that was the last page */
+    }
 }
 
 /* Return the fields that the record will have after the operation. */

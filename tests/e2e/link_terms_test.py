@@ -7,6 +7,7 @@ import contextlib
 from api import equal
 from applying import approve, becomes, linked, record, sign_up
 from dated import Dated
+from days_test import fill
 from federation import MENDED, check, main, wait_until
 from restores import alarm
 from sheet_story import NEXT, THIS, cases, load
@@ -86,6 +87,7 @@ def test_hq_is_told_what_it_takes():
         return [x["text"].split(". ")[0] for x in result.get("warnings", [])]
 
     with federation() as (f, hq, fr):
+        fill(fr, 1001, email="frida.graf@example.org")  # a full page of other matches
         for name in "Ida Graf", "Omar Joly":
             fr.add(**row(name, member_class="student", kind="affiliate"))
         for name in "Acme Ltd", "Bolt Ltd":
