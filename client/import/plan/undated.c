@@ -153,9 +153,9 @@ static void warn_of_ignored_life(struct import *import, uint64_t line)
     (void)claims_label(values_reading(import->row_values)->survey, at, label);
     import->counts.warnings++;
     notices_add(&import->notices, line, NULL, PAYMENT_UNCLEAR,
-                "this member counts as not paid, although \"%s\" says \"%.*s\". If that column "
-                "gives the kind of membership, add the answer: category = %s",
-                label, READING_TEXT(columns_cell(import->file_row, at)), label);
+                "this member counts as not paid, although \"%s\" says \"%.*s\". For a life "
+                "member, write \"lifetime\" in place of the payment or the end date",
+                label, READING_TEXT(columns_cell(import->file_row, at)));
 }
 
 /* An unclear row does not matter for a member who is already paid up until the list's date. */
