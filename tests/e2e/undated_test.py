@@ -177,15 +177,23 @@ def test_a_remark_among_amounts_is_pointed_out(c):
         row["Amount"] = word
     name = listed[0]["Name"]
     equal(remarks(*BY_AMOUNT, *UNTIL),
-          [(name, '"cash" is no amount, and this member counts as not paid')])
+          [(name, '"cash" is not a plain amount, and this member counts as not paid')])
     equal(remarks("--answer", "has_paid = no entry in Amount", *UNTIL),
-          [(name, '"cash" is no amount, and this member counts as paid')])
+          [(name, '"cash" is not a plain amount, and this member counts as paid')])
     equal(remarks(*BY_AMOUNT, *UNTIL), [])  # the member is paid up now
     for row in listed[3:9]:
         row["Amount"] = "cash"
     equal(remarks("--answer", "paid_until = " + NEXT),
-          [(row["Name"], '"cash" is no amount, and this member counts as paid')
+          [(row["Name"], '"cash" is not a plain amount, and this member counts as paid')
            for row in (listed[0], *listed[3:9])])
+
+
+@story
+def test_an_amount_with_a_remark_is_pointed_out(c):
+    listed = rows(c, "Amount", ("25", "25", "25"))
+    listed[0]["Amount"], listed[1]["Amount"] = "25 refunded", "25 euros"
+    equal([(x["code"], x["name"]) for x in load(c.node, listed, *BY_AMOUNT, *UNTIL)["warnings"]],
+          [("payment-unclear", listed[0]["Name"])])
 
 
 @story

@@ -12,6 +12,8 @@
 #include "client/import/interpret/columns.h"
 #include "client/import/languages/choices.h"
 #include "client/import/languages/vocabulary.h"
+#include "client/import/text.h"
+#include "proto/base/date.h"
 
 #define AMOUNT_SIZE_MAX 20 /* a longer cell is a remark, which may contain an amount */
 #define MINUS_SIGN 0x2212
@@ -83,6 +85,19 @@ struct paid_entries paid_entries_find(const struct survey *survey)
                                                 !slice_is_text(line, "all") };
 }
 
+bool paid_entries_is_qualified(struct slice text)
+{
+    size_t letters = 0;
+    bool digits = false;
+
+    for (size_t i = 0; i < text.size; i++) {
+        letters += text.data[i] >= 'a' && text.data[i] <= 'z';
+        digits |= text_is_digit(text.data[i]);
+    }
+    return digits && date_look(text) == DATE_NONE &&
+           (text.data[0] == '(' || (letters > 1 && !vocabulary_within("currency", text)));
+}
+
 enum paid_entry paid_entries_read(const struct survey_column *column, struct slice cell)
 {
     if (cell.size == 0 || cell_loss(cell) == CELL_NOTHING)
@@ -95,14 +110,17 @@ enum paid_entry paid_entries_read(const struct survey_column *column, struct sli
     if (status == MEMBER_ACTIVE || choice_is_exempt(cell))
         return ENTRY_PAID;
     const enum amount amount = amount_of(cell);
+    const bool is_among_amounts = column->amounts * 2 > column->filled;
 
+    if (amount == AMOUNT_POSITIVE && is_among_amounts && paid_entries_is_qualified(cell))
+        return ENTRY_TEXT;
     if (amount != AMOUNT_NONE)
         return amount == AMOUNT_POSITIVE && !date_is_null(cell) ? ENTRY_SOME : ENTRY_NONE;
     if (choice_answer(cell) != ANSWER_UNKNOWN)
         return choice_answer(cell) == ANSWER_YES ? ENTRY_SOME : ENTRY_NONE;
     if (choice_is_nothing(cell))
         return ENTRY_NONE;
-    return column->amounts * 2 > column->filled ? ENTRY_REMARK : ENTRY_TEXT;
+    return is_among_amounts ? ENTRY_REMARK : ENTRY_TEXT;
 }
 
 bool paid_entries_mean_paid(enum paid_entry entry, bool is_debt)

@@ -25,15 +25,17 @@ struct paid_entries paid_entries_find(const struct survey *survey);
 
 enum paid_entry {
     ENTRY_NONE = 1, /* an empty cell, a zero, a negative amount, a dash or "no" */
-    ENTRY_REMARK, /* another text among amounts, such as "will pay", which is no entry either */
-    ENTRY_TEXT,   /* such a text where most cells are no amounts, which is an entry */
+    ENTRY_REMARK,   /* a text such as "will pay" in a column of amounts; it is not an entry */
+    ENTRY_TEXT,     /* a text in any other column, or an amount with a remark; it is an entry */
     ENTRY_SOME,
     ENTRY_PAID,  /* a word such as "paid" or "waived", which means the same in any column */
     ENTRY_UNPAID /* or one such as "owes 25" */
 };
+/* Recognize an amount with more than a currency, such as "25 refunded" or "(25)". */
+bool paid_entries_is_qualified(struct slice text);
 enum paid_entry paid_entries_read(const struct survey_column *column, struct slice cell);
 bool paid_entries_mean_paid(enum paid_entry entry, bool is_debt);
-/* Check whether the entry is a text in place of an amount, which may mean either. */
+/* Check whether the cell has words where a plain amount is expected. */
 bool paid_entries_is_unclear(const struct survey_column *column, enum paid_entry entry,
                              bool is_debt);
 bool paid_entries_are_amounts(const struct survey_column *column);

@@ -210,20 +210,6 @@ void payments_begin(struct payments *payments, const struct date_columns *dates)
     }
 }
 
-/* Recognize an amount with more than a currency, such as "owes 25" or "(25)". */
-static bool is_qualified_amount(struct slice text)
-{
-    size_t letters = 0;
-    bool digits = false;
-
-    for (size_t i = 0; i < text.size; i++) {
-        letters += text.data[i] >= 'a' && text.data[i] <= 'z';
-        digits |= text_is_digit(text.data[i]);
-    }
-    return digits && date_look(text) == DATE_NONE &&
-           (text.data[0] == '(' || (letters > 1 && !vocabulary_within("currency", text)));
-}
-
 static int32_t paid_end(const struct payment_column *column, struct slice text)
 {
     return vocabulary_has("no_end", text) ? DATE_MAX : column->end;
@@ -242,8 +228,8 @@ static enum choice_answer answer_of(const struct payment_column *column, struct 
         return ANSWER_YES;
     meaning = meaning_of(&column->kind, text);
     if (meaning.answer == ANSWER_YES)
-        return column->end == DATE_MAX || is_qualified_amount(text) ? ANSWER_UNKNOWN
-                                                                    : ANSWER_YES;
+        return column->end == DATE_MAX || paid_entries_is_qualified(text) ? ANSWER_UNKNOWN
+                                                                          : ANSWER_YES;
     return meaning.understood || meaning.answer == ANSWER_NO ||
                    choice_status(text) > MEMBER_ACTIVE || date_is_null(text) ||
                    slice_is_text(text, "-") || vocabulary_has("never", text)

@@ -138,9 +138,10 @@ static void warn_of_remark(struct import *import, uint64_t line)
     notices_add(
         &import->notices, line, NULL, PAYMENT_UNCLEAR,
         says->unpaid
-            ? N_("\"%.*s\" is no amount, and this member counts as not paid. If that is "
+            ? N_("\"%.*s\" is not a plain amount, and this member counts as not paid. If that "
+                 "is "
                  "wrong, write \"paid\" or \"waived\" in the cell")
-            : N_("\"%.*s\" is no amount, and this member counts as paid. If that is "
+            : N_("\"%.*s\" is not a plain amount, and this member counts as paid. If that is "
                  "wrong, write \"unpaid\" in the cell"),
         READING_TEXT(says->payment_remark));
 }
