@@ -19,7 +19,7 @@ static bool is_life_value(const struct reading *reading, size_t at, struct slice
            (named != NULL && choice_is_for_life(slice_of_text(class_label(named))));
 }
 
-static bool decides(const struct survey *survey, size_t at)
+static bool is_status_or_main_category(const struct survey *survey, size_t at)
 {
     const struct survey_column *column = &survey->column[at];
 
@@ -29,14 +29,14 @@ static bool decides(const struct survey *survey, size_t at)
              vocabulary_has("main_category", columns_cell(survey->header, at))));
 }
 
-static bool is_read(const struct life_words *words, size_t at)
+static bool may_say_life(const struct life_words *words, size_t at)
 {
-    return !words->reading->exported && (words->decides[at] || at == words->reading->class_at);
+    return !words->reading->exported && (words->is_main[at] || at == words->reading->class_at);
 }
 
 bool life_words_match(const struct life_words *words, size_t at, struct slice text)
 {
-    return is_read(words, at) && is_life_value(words->reading, at, text);
+    return may_say_life(words, at) && is_life_value(words->reading, at, text);
 }
 
 void life_words_begin(struct life_words *words, const struct reading *reading,
@@ -47,8 +47,8 @@ void life_words_begin(struct life_words *words, const struct reading *reading,
     words->entries_at = entries_at;
     words->end_at = survey_find(reading->survey, HOLDS_EXPIRES);
     for (size_t at = 0; at < reading->survey->count; at++) {
-        words->decides[at] = decides(reading->survey, at);
-        if (!is_read(words, at))
+        words->is_main[at] = is_status_or_main_category(reading->survey, at);
+        if (!may_say_life(words, at))
             continue;
         const struct distinct *values = &reading->values[at];
         bool any = false;
@@ -110,7 +110,7 @@ size_t life_words_find_ignored(struct life_words *words, const struct csv_row *r
     const struct survey *survey = words->reading->survey;
 
     for (size_t at = 0; at < survey->count && !words->reading->exported; at++)
-        if (survey->column[at].holds == HOLDS_CATEGORY && !is_read(words, at) &&
+        if (survey->column[at].holds == HOLDS_CATEGORY && !may_say_life(words, at) &&
             says_life(words, row, at))
             return at;
     return COLUMN_NONE;

@@ -4,8 +4,8 @@
  * These are the end date, the status, the category, the class and a payment.  An export has
  * only the first, because its other columns do not say whether a life membership still runs.
  *
- * Of several columns of categories, the first one counts.  So does each one that the map
- * chooses, or whose heading is about the membership.  The others are groups or roles. */
+ * Only the main categories count: the first such column, those that the map chooses, and those
+ * whose heading is about the membership.  The others are groups or roles. */
 #ifndef CHAPTERCTL_LIFE_WORDS_H
 #define CHAPTERCTL_LIFE_WORDS_H
 
@@ -18,7 +18,7 @@ struct life_words {
     bool any; /* one of the counted values of the columns below has such a word */
     size_t count;
     size_t columns[CSV_COLUMNS_MAX]; /* those that may have one */
-    bool decides[CSV_COLUMNS_MAX];   /* the column is the status, or a category that counts */
+    bool is_main[CSV_COLUMNS_MAX];   /* the status, or a main category */
     struct memo known;
 };
 
@@ -35,7 +35,7 @@ void life_words_begin(struct life_words *words, const struct reading *reading,
 /* Check whether `text` would say "for life" as this column's status, category or class. */
 bool life_words_match(const struct life_words *words, size_t at, struct slice text);
 enum life_said life_words_read(struct life_words *words, const struct csv_row *row);
-/* Find such a word in a column of categories that does not count, or return COLUMN_NONE. */
+/* Find a word for life in a category that is not a main one, or return COLUMN_NONE. */
 size_t life_words_find_ignored(struct life_words *words, const struct csv_row *row);
 
 #endif

@@ -12,6 +12,7 @@
 #include "client/import/interpret/countries.h"
 #include "client/import/interpret/deceased.h"
 #include "client/import/interpret/full_name.h"
+#include "client/import/interpret/row_end.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/languages/choices.h"
 #include "client/import/text.h"
@@ -451,6 +452,7 @@ static void read_row_status(struct values *values, const struct csv_row *row)
     values->row_status = (struct row_status){ .invalid_date = COLUMN_NONE };
     if (values->stray == STRAY_NONE && row->broken[0] == '\0') {
         values->row_status = row_status_read(&values->status_columns, row);
+        row_end_read(&values->status_columns, row, &values->row_status);
         remarks_read(&values->remarks, values->dates, row, values->telling,
                      &values->row_status);
         values->row_status.overlooked |=
