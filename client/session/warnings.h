@@ -7,6 +7,8 @@
 
 #include "client/session/session.h"
 
+#define LINKS_TAKE_CLASS "links-take-class" /* an import has this warning too */
+
 /* Warn about field names that are not standard, because they may be typos.  consequence says
  * what happens to such a field, and must read well after "so". */
 void warnings_report_unknown(const struct options *options, const json_t *fields,

@@ -28,8 +28,8 @@ bool first_answer_waits(struct node *node, const struct change *record, uint32_t
            is_unanswered(record, node->feeds->list[feed]->stored.origin);
 }
 
-/* Read the member with whom the first named chapter answers for the first time.  An approval
- * does not bring a former member's facts up to date, so the status is then "left". */
+/* Read the member with whom the first named chapter answers for the first time.  A former
+ * member gets the status "left" even after an approval, because their class may be outdated. */
 static bool read_answer(struct node *node, const struct change *record, struct layers *out,
                         enum member_status *out_status)
 {

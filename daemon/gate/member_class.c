@@ -79,12 +79,12 @@ static void add_decision(struct write_scratch *scratch, bool of_class, bool of_k
 
     of_class |= mentions(before, "class");
     of_kind |= mentions(before, "kind");
-    fields_set(scratch, DECIDED_FIELD,
-               slice_of_text(of_class && of_kind ? "\xaa"
-                                                   "class kind"
-                             : of_class          ? "\xa5"
-                                                   "class"
-                                                 : "\xa4kind"));
+    /* These are MessagePack strings.  Their first byte is in octal. */
+    const char *raw = of_class && of_kind ? "\252class kind"
+                      : of_class          ? "\245class"
+                                          : "\244kind";
+
+    fields_set(scratch, DECIDED_FIELD, slice_of_text(raw));
 }
 
 void member_class_note_decision(struct node *node, const struct write_op *op)

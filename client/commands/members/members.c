@@ -99,7 +99,7 @@ static void print_applied(struct session *session, json_t *line, const char *don
 static enum exit_code apply_one(struct session *session, json_t *args, json_t *operation,
                                 const char *done)
 {
-    json_auto_t *taken = warnings_foresee_link(session, operation);
+    json_auto_t *link_warning = warnings_foresee_link(session, operation);
     json_t *reply = NULL;
     json_t *result;
     enum exit_code code;
@@ -122,8 +122,9 @@ static enum exit_code apply_one(struct session *session, json_t *args, json_t *o
                            name);
     }
     written_explain_older(reply, operation, result);
-    if (taken != NULL)
-        (void)warnings_add(result, "links-take-class", APPLIES_TO_FIELD, json_incref(taken));
+    if (link_warning != NULL)
+        (void)warnings_add(result, LINKS_TAKE_CLASS, APPLIES_TO_FIELD,
+                           json_incref(link_warning));
     if (json_flag(result, "ok"))
         print_applied(session, result, done);
     else

@@ -130,7 +130,7 @@ export class Draft {
         if (!this.#exists) {
             fields.expires ??= null; /* or the daemon would fill in the date that the user has cleared */
             if (fields.kind === "individual") {
-                delete fields.kind; /* the form's default must not overrule a chapter that knows a firm */
+                delete fields.kind; /* the form's default must not overrule the kind at a chapter */
             }
         }
         try {

@@ -47,7 +47,8 @@ static bool is_for_life_at_home(struct node *node, const uint8_t id[ID_SIZE])
         (struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] }));
 }
 
-/* The search index keeps the judgment, so that cannot depend on a chapter's row. */
+/* The search index caches undated_filter_judge() until HQ's record changes.  The chapter's row
+ * can change at any time, so it is read here. */
 bool undated_filter_passes(struct node *node, enum undated least, enum undated judged,
                            const uint8_t id[ID_SIZE])
 {

@@ -3,8 +3,8 @@
  *
  * These are this chapter's active members with neither an end date nor the mark of a life
  * member.  A linked member's end follows HQ's record, and a mirrored member's follows the list,
- * so they are left out.  So is HQ's record of a chapter's life member, because a date in it
- * would end that membership, unless the chapter leaves the fee to HQ. */
+ * so they are left out.  HQ also leaves out its record of a chapter's life member, because a
+ * date there would end that membership.  It lists the record if the chapter has set fee=hq. */
 #ifndef CHAPTERD_CONTROL_SEARCH_UNDATED_FILTER_H
 #define CHAPTERD_CONTROL_SEARCH_UNDATED_FILTER_H
 
