@@ -6,7 +6,8 @@ list(FILTER sources EXCLUDE REGEX "/client/(library|pg|source/fetch)/")
 add_library(client STATIC ${sources})
 target_link_libraries(client PUBLIC proto chapterd::client
     PkgConfig::JANSSON PkgConfig::XLSXWRITER PkgConfig::ZIP PkgConfig::EXPAT
-    PkgConfig::IDN2 PkgConfig::MICROHTTPD PkgConfig::ZLIB CSV::CSV UNISTRING::UNISTRING m)
+    PkgConfig::IDN2 PkgConfig::MICROHTTPD PkgConfig::ZLIB CSV::CSV UNISTRING::UNISTRING
+    Iconv::Iconv m)
 add_executable(chapterctl main.c)
 target_link_libraries(chapterctl PRIVATE client)
 set_target_properties(chapterctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
@@ -91,7 +92,6 @@ add_custom_target(completion ALL DEPENDS ${completions})
 
 # Translations.  client/po/update keeps them in sync with the sources.
 # They are compiled into chapterctl.  The browser gets a catalog with only the web UI's texts.
-find_program(CHAPTERD_MSGFMT msgfmt REQUIRED)
 file(GLOB catalogues CONFIGURE_DEPENDS po/*.po)
 file(GLOB scripts CONFIGURE_DEPENDS web/page/*.js)
 set(translations ${PROJECT_BINARY_DIR}/generated/client/po/table.h)
@@ -113,17 +113,7 @@ foreach(catalogue IN LISTS catalogues)
         DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd/languages)
 endforeach()
 
-# The names of countries, languages and months come from Unicode's CLDR and from iso-codes.
-find_path(CHAPTERD_CLDR main/en.xml PATHS /usr/share/unicode/cldr/common NO_DEFAULT_PATH
-    DOC "Folder common of Unicode's CLDR")
-find_path(CHAPTERD_ISO_CODES iso_3166-1.json PATHS /usr/share/iso-codes/json NO_DEFAULT_PATH
-    DOC "Folder json of iso-codes")
-if(NOT CHAPTERD_CLDR OR NOT CHAPTERD_ISO_CODES)
-    message(FATAL_ERROR "The names of countries are missing: install the packages"
-        " unicode-cldr-core and iso-codes, or say where they are with -DCHAPTERD_CLDR=DIR and"
-        " -DCHAPTERD_ISO_CODES=DIR")
-endif()
-# The importer's other words come from one file for each language.
+# The importer's words come from CLDR, from iso-codes and from one file for each language.
 set(languages ${CMAKE_CURRENT_SOURCE_DIR}/import/languages)
 set(vocabulary_table ${PROJECT_BINARY_DIR}/generated/client/import/languages/vocabulary_table.h)
 file(GLOB language_files CONFIGURE_DEPENDS ${languages}/*.txt)

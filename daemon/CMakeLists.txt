@@ -16,13 +16,13 @@ file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/generated/daemon/control/alarm_level
 # `node` calls transport.h but links no transport: the final program chooses one.
 file(GLOB sources CONFIGURE_DEPENDS *.c control/*/*.c ${patterns})
 add_library(node STATIC ${sources})
-target_link_libraries(node PUBLIC core io proto PRIVATE UNISTRING::UNISTRING PkgConfig::ZSTD m)
+target_link_libraries(node PUBLIC core io proto PkgConfig::ZSTD PRIVATE UNISTRING::UNISTRING m)
 
 # The commands of chapterd are a library without main, so that tests can link them.
 file(GLOB sources CONFIGURE_DEPENDS program/*.c program/host/*.c)
 list(FILTER sources EXCLUDE REGEX "/main\\.c$")
 add_library(program STATIC ${sources})
-target_link_libraries(program PUBLIC node PRIVATE PkgConfig::JANSSON)
+target_link_libraries(program PUBLIC node PRIVATE PkgConfig::CZMQ PkgConfig::JANSSON)
 
 add_executable(chapterd program/main.c)
 target_link_libraries(chapterd PRIVATE program transport)

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
 # chapterd-pg is a separate program and package, so that other nodes do not need libpq.
-pkg_check_modules(PQ IMPORTED_TARGET libpq>=14)
 if(NOT PQ_FOUND)
     message(STATUS "Without libpq (libpq-dev) chapterd-pg is not built")
     return()

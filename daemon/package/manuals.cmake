@@ -1,11 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 # Generates the man pages from the Markdown manuals, and installs the documentation.
 # The top-level CMakeLists.txt includes this file.
-find_program(CHAPTERD_LOWDOWN lowdown)
-if(NOT CHAPTERD_LOWDOWN)
-    message(FATAL_ERROR "lowdown is needed to generate the man pages.  Install the package lowdown.")
-endif()
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 file(GLOB_RECURSE help_sources CONFIGURE_DEPENDS client/commands/*.[ch] daemon/package/command_help.py)
 
 # chapterd_manual(SOURCE [COMPONENT name]): generate and install a man page.

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 # bench.py looks for these programs in the build directory of the daemon.
 add_executable(limit limit.c limit_store.c limit_write.c limit_receive.c)
-target_link_libraries(limit PRIVATE proto PkgConfig::ZMQ PkgConfig::LMDB)
+target_link_libraries(limit PRIVATE proto PkgConfig::ZMQ LMDB::LMDB)
 add_executable(probe probe.c)
 target_link_libraries(probe PRIVATE proto)
 pkg_check_modules(PQ QUIET IMPORTED_TARGET libpq>=14)

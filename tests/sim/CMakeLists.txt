@@ -7,7 +7,7 @@ set(sim_link_options -Wl,--wrap=crypto_sign_detached,--wrap=crypto_sign_verify_d
 
 # The fuzzer of a whole node uses these objects too.
 add_library(simulator OBJECT ${sim_sources})
-target_link_libraries(simulator PUBLIC node io core proto PkgConfig::SODIUM)
+target_link_libraries(simulator PUBLIC node io core proto PkgConfig::SODIUM PkgConfig::ZMQ)
 target_link_options(simulator PUBLIC ${sim_link_options})
 add_executable(sim sim.c)
 target_link_libraries(sim PRIVATE simulator)
@@ -25,8 +25,8 @@ set_source_files_properties(sim.c PROPERTIES
     COMPILE_DEFINITIONS SIM_CASES="${CMAKE_CURRENT_SOURCE_DIR}/cases")
 # Otherwise clang-tidy would check each of these files twice, and editors might use the wrong flags.
 set_target_properties(sim_bugs PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
-target_link_libraries(sim_bugs PRIVATE proto PkgConfig::LMDB PkgConfig::SODIUM
-    UNISTRING::UNISTRING PkgConfig::ZSTD m)
+target_link_libraries(sim_bugs PRIVATE proto LMDB::LMDB PkgConfig::SODIUM
+    UNISTRING::UNISTRING PkgConfig::ZMQ PkgConfig::ZSTD m)
 target_link_options(sim_bugs PRIVATE ${sim_link_options})
 
 # .ci/run runs more seeds of each kind.
