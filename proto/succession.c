@@ -8,7 +8,7 @@
 #define MATERIAL_LEAD 17 /* tag and version */
 #define BODY_SIZE_MAX (SUCCESSION_SIZE_MAX - 2 * (SIGNATURE_SIZE + 2) - 4)
 
-static const uint8_t lead[MATERIAL_LEAD] = "chapterd key 1\0\0\x01";
+static const uint8_t lead[MATERIAL_LEAD + 1] = "chapterd key 1\0\0\x01";
 
 struct double_envelope {
     struct slice body;
@@ -18,9 +18,9 @@ struct double_envelope {
 
 static size_t material_of(struct slice body, uint8_t out[MATERIAL_LEAD + BODY_SIZE_MAX])
 {
-    memcpy(out, lead, sizeof lead);
-    memcpy(out + sizeof lead, body.data, body.size);
-    return sizeof lead + body.size;
+    memcpy(out, lead, MATERIAL_LEAD);
+    memcpy(out + MATERIAL_LEAD, body.data, body.size);
+    return MATERIAL_LEAD + body.size;
 }
 
 void succession_sign(struct succession *succession, const struct sign_key *by,

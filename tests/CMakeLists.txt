@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MPL-2.0
 # README.md in this directory describes the kinds of tests, their labels and how they are scheduled.
-pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka>=1.1.5)
+
+# cmocka 2 deprecates assert_in_range(), but cmocka 1 lacks its successors.
+add_compile_definitions(CMOCKA_DISABLE_DEPRECATION_WARNINGS)
 
 # Instrumented programs are slower, so the Python tests multiply their timeouts by "slowness".
 set(instrumented FALSE)

@@ -39,6 +39,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 #include <stdio.h>
@@ -111,16 +112,16 @@ static void about_tokens(struct node *node, struct listing *alarms)
     const size_t count = node->self->is_hq ? token_use_told(node, uses) : 0;
 
     for (size_t i = 0; i < count; i++) {
-        char remedy[CONTROL_TEXT_SIZE];
+        char remedy[CONTROL_TEXT_SIZE] = "";
         char first[2 * KEY_SIZE + 1];
         char other[2 * KEY_SIZE + 1];
 
         hex_format(uses[i].first_key, KEY_SIZE, first);
         hex_format(uses[i].other_key, KEY_SIZE, other);
-        (void)snprintf(remedy, sizeof remedy,
-                       "ask %s whether its chapterd join was refused. If so, someone else has "
-                       "taken its place. Replace the keys: chapterctl chapters rekey %s",
-                       uses[i].code, uses[i].code);
+        text_add(remedy, sizeof remedy,
+                 "ask %s whether its chapterd join was refused. If so, someone else has "
+                 "taken its place. Replace the keys: chapterctl chapters rekey %s",
+                 uses[i].code, uses[i].code);
         alarm_add(alarms, of_chapter(node, uses[i].code, ALARM("invitation-reused")), remedy,
                   "two nodes used the invitation token of %s. The node with key %s joined, and "
                   "the node with key %s was refused.",
