@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Configure the build as on systems that differ from Debian.  Nothing is compiled."""
+
+import functools
+import json
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+from federation import SLOW, check, main
+
+ROOT = Path(__file__).resolve().parents[2]
+# Each library's pkg-config module, and a header that belongs to it.
+HEADERS = {"libzmq": "zmq.h", "libczmq": "czmq.h", "libsodium": "sodium.h", "libzstd": "zstd.h",
+           "jansson": "jansson.h", "xlsxwriter": "xlsxwriter.h", "libzip": "zip.h",
+           "zlib": "zlib.h", "libmicrohttpd": "microhttpd.h", "libcurl": "curl/curl.h",
+           "libidn2": "idn2.h", "expat": "expat.h"}
+OPTIONAL_HEADERS = {"libseccomp": "seccomp.h", "libpq": "libpq-fe.h", "cmocka": "cmocka.h"}
+LMDB_HEADER = "".join("#define MDB_VERSION_%s\t%%d\n" % x for x in ("MAJOR", "MINOR", "PATCH"))
+
+
+def write(path, text):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text)
+
+
+def provide(folder, modules):
+    """Let pkg-config know only these modules, each with a directory of its own for headers."""
+    (folder / "pc").mkdir()
+    for module in modules:
+        (folder / module).mkdir()
+        write(folder / "pc" / (module + ".pc"), "Name: %s\nDescription:\nVersion: 99\n"
+              "Cflags: -I%s\n" % (module, folder / module))
+
+
+def run(folder, *command, **variables):
+    """Return whether the command succeeded, and its output."""
+    done = subprocess.run(
+        command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+        text=True, timeout=300 * SLOW,
+        env={"PATH": os.environ["PATH"], "PKG_CONFIG_LIBDIR": str(folder / "pc"), **variables})
+    return done.returncode == 0, done.stdout
+
+
+def configure(folder, *options):
+    return run(folder, "cmake", "-S", ROOT, "-B", folder / "build", *options)
+
+
+def check_all_are_named(output):
+    report = output.partition("chapterd needs these")[2]
+    unnamed = [module for module in HEADERS if not re.search(r"(?m)^ +%s " % module, report)]
+    check(not unnamed, "the message lacks %s:\n%s" % (unnamed, output))
+
+
+def test_a_plain_build_needs_no_cmocka_and_no_lmdb_pc():
+    with tempfile.TemporaryDirectory() as name:
+        provide(Path(name), HEADERS)
+        ok, output = configure(Path(name))
+        check(ok, output)
+
+
+def test_lmdb_1_is_refused():
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        provide(folder, HEADERS)
+        for version, suits in (((1, 0, 1), False), ((0, 9, 23), False), ((0, 9, 35), True)):
+            write(folder / "prefix/include/lmdb.h", LMDB_HEADER % version)
+            ok, output = configure(folder, "-DCMAKE_PREFIX_PATH=%s/prefix" % folder)
+            check(ok == suits and (ok or "has %d.%d.%d" % version in output), output)
+
+
+def test_both_commands_go_on_without_dpkg():
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        provide(folder, [])
+        (folder / "bin").mkdir()
+        for program in Path("/usr/bin").iterdir():
+            if not program.name.startswith(("dpkg", "apt", "sudo", "npm")):
+                (folder / "bin" / program.name).symlink_to(program)
+        (folder / "sources").mkdir()
+        for entry in ROOT.iterdir():
+            if entry.name != "build":
+                (folder / "sources" / entry.name).symlink_to(entry)
+        for script in ("demo", "run"):
+            shutil.rmtree(folder / "sources/build", ignore_errors=True)
+            ok, output = run(folder, folder / "sources/tests" / script, PATH=str(folder / "bin"))
+            check(not ok and "tests/packages" in output and "apt-get" not in output, output)
+            check_all_are_named(output)
+            check("cmocka" in output.partition("chapterd needs these")[2], output)
+
+
+@functools.cache
+def includes_of(path):
+    text = path.read_text(encoding="utf-8")
+    own = [base / name for name in re.findall(r'(?m)^#include "(.*)"', text)
+           for base in (ROOT, ROOT / "include", path.parent) if (base / name).is_file()]
+    return own, set(re.findall(r"(?m)^#include <(.*)>", text))
+
+
+def outside_headers(source):
+    """Return the headers in <> that a source includes, also through the project's headers."""
+    seen, waiting, found = set(), [source], set()
+    while waiting:
+        path = waiting.pop()
+        if path not in seen:
+            seen.add(path)
+            own, outside = includes_of(path)
+            waiting += own
+            found |= outside
+    return found
+
+
+def test_each_library_in_a_place_of_its_own():
+    """Under /usr, a source finds the headers of a library even if its target does not link it."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        modules = {**HEADERS, **OPTIONAL_HEADERS}
+        provide(folder, modules)
+        places = {header: folder / module for module, header in modules.items()}
+        options = []
+        for library, headers in (("LMDB", ["lmdb.h"]), ("CSV", ["csv.h"]),
+                                 ("UNISTRING", ["unistr.h", "uninorm.h", "unictype.h"]),
+                                 ("Iconv", ["iconv.h"])):
+            write(folder / library / "lmdb.h", LMDB_HEADER % (0, 9, 35))
+            options.append("-D%s_INCLUDE_DIR=%s" % (library, folder / library))
+            places.update(dict.fromkeys(headers, folder / library))
+        write(folder / "libiconv.a", "")
+        ok, output = configure(folder, "-DBUILD_TESTING=ON", "-DIconv_IS_BUILT_IN=OFF",
+                               "-DIconv_LIBRARY=%s/libiconv.a" % folder, *options)
+        check(ok, output)
+        commands = json.loads((folder / "build/compile_commands.json").read_text())
+        lacking = ["%s lacks %s" % (entry["file"], header) for entry in commands
+                   for header in outside_headers(Path(entry["file"])) & places.keys()
+                   if "%s " % places[header] not in entry["command"]]
+        check(len(commands) > 500 and not lacking, "\n".join(lacking))
+        linked = (folder / "build/client/CMakeFiles/chapterctl.dir/link.txt").read_text()
+        check("libiconv.a" in linked, linked)
+
+
+if __name__ == "__main__":
+    main(test_a_plain_build_needs_no_cmocka_and_no_lmdb_pc, test_lmdb_1_is_refused,
+         test_both_commands_go_on_without_dpkg, test_each_library_in_a_place_of_its_own)
