@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "client/base/language.h"
 #include "client/commands/command.h"
@@ -160,11 +161,39 @@ static enum exit_code compare(struct session *session, const json_t *args)
     return print.code != EXIT_OK ? print.code : exit_code;
 }
 
-/* Find the export format.  If it is unknown or conflicts with --json, report that and return
- * NULL. */
-static const struct form *choose_form(const struct options *options, const char *name)
+static bool has_ending(const char *path, const char *ending)
 {
-    const struct form *form = form_of(name == NULL ? "plain" : name);
+    const char *dot = path == NULL ? NULL : strrchr(path, '.');
+
+    return dot != NULL && strcasecmp(dot, ending) == 0;
+}
+
+/* Warn if the file's name promises another format than it holds. */
+static void check_ending(const struct options *options, const struct form *form,
+                         const char *path)
+{
+    static const char *const endings[] = { ".csv", ".json", ".ods", ".xls", ".xlsx" };
+    const char *right = form->workbook ? ".xlsx" : ".csv";
+
+    if (options->form == OUTPUT_JSON)
+        right = ".json";
+    for (size_t i = 0; i < COUNT_OF(endings); i++)
+        if (has_ending(path, endings[i]) && strcmp(endings[i], right) != 0)
+            report_warning(
+                options,
+                N_("%s has the format %s, so other programs may not open it under that "
+                   "name. Change its ending to %s."),
+                path, right, right);
+}
+
+/* Find the export format.  Without an option for it, the file's ending decides.  If the format
+ * is unknown or conflicts with --json, report that and return NULL. */
+static const struct form *choose_form(const struct options *options, const char *name,
+                                      const char *path)
+{
+    if (name == NULL)
+        name = options->form == OUTPUT_TEXT && has_ending(path, ".xlsx") ? "excel" : "plain";
+    const struct form *form = form_of(name);
 
     if (form == NULL)
         report_error(options, "chapterctl export --for plain",
@@ -189,7 +218,8 @@ COMMAND(export, "export", "",
            "                unsubscribe there)\n"
            "  --chapter CODE\n"
            "                at HQ, export another chapter, such as a revoked one\n"
-           "  -o FILE       write to FILE instead of standard output\n"
+           "  -o FILE       write to FILE instead of standard output. Without --for, a name\n"
+           "                that ends in .xlsx chooses the format excel.\n"
            "  --diff FILE   show the differences between the list in FILE and this\n"
            "                chapter's members. The exit code is 4 if there are any.\n"
            "\n"
@@ -200,7 +230,7 @@ COMMAND(export, "export", "",
            "  --encoding NAME  set the file's character encoding\n"
            "\n"
            "Examples:\n"
-           "  chapterctl export --for excel -o members.xlsx\n"
+           "  chapterctl export -o members.xlsx\n"
            "  chapterctl export --diff members.xlsx\n"),
         RULES({ "-o", "output", ARGUMENT_TEXT }, { "--for", "for", ARGUMENT_TEXT },
               { "--diff", "diff", ARGUMENT_TEXT }, { "--map", "map", ARGUMENT_TEXT },
@@ -211,7 +241,9 @@ COMMAND(export, "export", "",
 static enum exit_code run_export(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
+    const char *path = json_string_value(json_object_get(arguments.args, "output"));
     const struct form *form;
+    enum exit_code code;
 
     if (has(arguments.args, "diff"))
         return compare(session, arguments.args);
@@ -222,10 +254,13 @@ static enum exit_code run_export(struct session *session, struct arguments argum
                      "need --diff");
         return EXIT_USAGE;
     }
-    form = choose_form(options, json_string_value(json_object_get(arguments.args, "for")));
+    form =
+        choose_form(options, json_string_value(json_object_get(arguments.args, "for")), path);
     if (form == NULL)
         return EXIT_USAGE;
-    return export_run(session, form,
-                      json_string_value(json_object_get(arguments.args, "chapter")),
-                      json_string_value(json_object_get(arguments.args, "output")));
+    code = export_run(session, form,
+                      json_string_value(json_object_get(arguments.args, "chapter")), path);
+    if (code == EXIT_OK)
+        check_ending(options, form, path);
+    return code;
 }
