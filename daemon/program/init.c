@@ -156,8 +156,8 @@ static int found(void *context)
     code = status == OK ? report(options, membership, &recovery)
                         : explain_failure(options->dir, status);
     sodium_memzero(&recovery, sizeof recovery);
-    if (code == COMMAND_OK)
-        (void)membership_offer_backup_key(options->dir);
+    if (code == COMMAND_OK && options->service)
+        membership_offer_backup_key(options->dir);
     return code;
 }
 

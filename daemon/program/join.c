@@ -403,15 +403,13 @@ static int report_joined(const struct join *join)
                       "only. The federation's counts by country and by month of joining show "
                       "this chapter's members as unknown, also at HQ. To undo this: chapterctl "
                       "tiers preset default");
-    /* That key is for the secretary, not for the host. */
-    const bool has_key = !join->hosted && membership_offer_backup_key(join->dir);
-
+    if (join->service && !join->hosted) /* a hosted chapter's key is for its secretary */
+        membership_offer_backup_key(join->dir);
     if (!join->service) {
         command_print("Next: chapterd run --dir %s", join->quoted);
-        if (!has_key)
-            command_print(
-                "Then create the key that encrypts backups: chapterctl -s %s%s keys backup",
-                join->quoted, CONTROL_PATH_SUFFIX);
+        command_print(
+            "Then create the key that encrypts backups: chapterctl -s %s%s keys backup",
+            join->quoted, CONTROL_PATH_SUFFIX);
     }
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }

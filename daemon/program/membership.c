@@ -110,7 +110,7 @@ static bool agrees(const char *question, const char *yes)
            fgets(answer, sizeof answer, stdin) != NULL && strspn(answer, yes) > 0;
 }
 
-bool membership_offer_backup_key(const char *dir)
+void membership_offer_backup_key(const char *dir)
 {
     CLEANUP(store_close) struct store *store = NULL;
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -118,7 +118,7 @@ bool membership_offer_backup_key(const char *dir)
 
     if (tcgetpgrp(STDIN_FILENO) != getpgrp() || isatty(STDOUT_FILENO) != 1 ||
         !agrees("Create the key that encrypts backups? You keep it on paper. [Y/n]", "yY\n"))
-        return false;
+        return;
     age_key_make(&key);
     age_key_print(stdout, &key);
     const bool is_set =
@@ -132,7 +132,6 @@ bool membership_offer_backup_key(const char *dir)
         is_set ? "The backup key is set, so skip the step chapterctl keys backup."
                : "This key was not set. Create another one with chapterctl keys backup.");
     sodium_memzero(&key, sizeof key);
-    return is_set;
 }
 
 enum status membership_look(const char *dir, int *lock, struct membership *out_membership)

@@ -224,19 +224,18 @@ def at_terminal(typed, *words):
     return shown.decode()
 
 
-def test_init_and_join_offer_the_key():
+def test_a_node_in_a_directory_asks_no_question():
+    """service_test.py has the question that the system service asks."""
     with Federation() as f:
-        for code, typed in (("fr", b"\ny\n"), ("be", b"y\n\n"), ("lu", b"n\n"), ("new", b"y\ny\n")):
+        for code in ("fr", "new"):
             node = f.nodes[code] = Node(f, code, free_port_pair())
             words = ["init", "--hq"] if code == "new" else ["join", f.invite(code)]
-            shown = at_terminal(typed, *words, "--dir", node.dir, *f.place(node))
-            check(bool(key_of(node.start())) == typed.endswith(b"y\n"), shown)
-            if key_of(node):
-                check(code == "new" or "Then create" not in shown, shown)
-                restore(f, back_up(node, code + ".backup"), shown)
+            shown = at_terminal(b"y\ny\n", *words, "--dir", node.dir, *f.place(node))
+            check(key_of(node.start()) is None and "[Y/n]" not in shown, shown)
+            check("chapterctl -s %s keys backup" % node.socket in shown, shown)
 
 
 if __name__ == "__main__":
     main(test_the_file_and_the_paper_are_enough, test_no_key_without_its_secret,
          test_files_and_keys, test_encryption_needs_constant_memory,
-         test_init_and_join_offer_the_key)
+         test_a_node_in_a_directory_asks_no_question)
