@@ -27,6 +27,7 @@
 struct fit {
     const struct table_column *columns[COLUMNS_MAX];
     size_t count;
+    size_t width; /* of the terminal; 0 if there is none */
     size_t widths[COLUMNS_MAX];
     bool empty[COLUMNS_MAX];
     bool hidden[COLUMNS_MAX];
@@ -267,16 +268,22 @@ static void choose(struct fit *fit, size_t width)
 
 static void lay_out(struct table *table)
 {
-    const size_t width = terminal_width();
     struct fit *fit = &table->fit;
 
+    fit->width = terminal_width();
     for (size_t i = 0; i < fit->count; i++) {
         fit->empty[i] = fit->widths[i] == 0;
         if (table->has_titles)
             widen(fit, i, language_text(fit->columns[i]->title));
     }
-    if (width != 0)
-        choose(fit, width);
+    if (fit->width != 0)
+        choose(fit, fit->width);
+}
+
+static bool is_below(const struct fit *fit, size_t position)
+{
+    return fit->hidden[position] && !fit->empty[position] &&
+           (fit->columns[position]->flags & COLUMN_BELOW) != 0;
 }
 
 static void report_hidden(const struct table *table)
@@ -284,7 +291,7 @@ static void report_hidden(const struct table *table)
     char titles[256] = "";
 
     for (size_t i = 0; i < table->fit.count; i++) {
-        if (table->fit.hidden[i] && !table->fit.empty[i])
+        if (table->fit.hidden[i] && !table->fit.empty[i] && !is_below(&table->fit, i))
             text_add_item(titles, sizeof titles, ", ",
                           language_text(table->fit.columns[i]->title));
     }
@@ -375,6 +382,23 @@ static void print_aligned(struct printer *printer, size_t position, const char *
     printer->spaces += strlen(text + size) + padding - before + 1;
 }
 
+/* Print a cell on a line of its own.  It stands under the second column if it fits there. */
+static enum status print_below(const struct table *table, const char *text, const char *color)
+{
+    const bool colored = table->options->color && color != NULL;
+    char *cut = terminal_cut_text(text, table->fit.width);
+
+    if (cut == NULL)
+        return NO_MEMORY;
+    const size_t room = table->fit.width - terminal_text_width(cut);
+    const size_t indent = table->fit.widths[0] + 1;
+
+    printf("\n%*s%s%s%s", (int)(indent < room ? indent : room), "", colored ? color : "", cut,
+           colored ? "\033[0m" : "");
+    free(cut);
+    return OK;
+}
+
 static enum status print_cell(struct printer *printer, size_t position, const char *text,
                               const char *color)
 {
@@ -389,6 +413,9 @@ static enum status print_cell(struct printer *printer, size_t position, const ch
             return NO_MEMORY;
         print_aligned(printer, position, cut, color);
         free(cut);
+    } else if (is_below(fit, position) && text[0] != '\0' &&
+               print_below(printer->table, text, color) != OK) {
+        return NO_MEMORY;
     }
     if (position + 1 == fit->count) {
         fputc('\n', stdout);

@@ -52,7 +52,7 @@ set(quick_spreadsheet test_cells_of_a_workbook test_cells_of_libreoffice test_wh
     test_files_of_other_kinds test_bounds test_memory)
 set(quick_privacy test_preset)
 set(quick_strangers test_more_strangers_than_descriptors)
-set(quick_terminal test_tables_align_and_fit test_colours test_watch)
+set(quick_terminal test_a_list_at_80_columns test_tables_align_and_fit test_colours test_watch)
 set(quick_tiers test_narrowed_and_widened test_who_sees)
 set(quick_transfers test_there_and_back test_there_and_back_through_former_nodes
     test_to_a_former_node_and_back test_refused_withdrawn_erased)

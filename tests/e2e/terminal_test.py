@@ -147,12 +147,31 @@ def named_federation():
     return f, lu, qc
 
 
+def test_a_list_at_80_columns():
+    with Federation() as f:
+        email = "x" * 50 + "@example.org"
+        first = f.hq.add(name=NAMES[10], country="DE", expires="2099-12-31", email=email)["id"]
+        f.hq.add(name="Zoé Durand", country="FR", expires="2099-06-30")
+        lines = COLOR.sub("", on_terminal(f.hq, "members", "list")).splitlines()
+        check(lines[0].split() == ["ID", "NAME", "STATUS", "EXPIRES"], lines)
+        check(lines[1].index("EMAIL") == lines[0].index("NAME"), lines)
+        check(lines[2].startswith(first) and lines[2].endswith("active 2099-12-31"), lines)
+        check(lines[3] == email.rjust(80) and lines[4].endswith("2099-06-30"), lines)
+        check("EMAIL" not in lines[5] and "CHAPTER" in lines[5], lines)
+
+        said = " ".join(on_terminal(f.hq, "log").split())
+        check("Recently changed members" in said and "members history ID" in said, said)
+
+
 def test_tables_align_and_fit():
     f, lu, qc = named_federation()
     with_exit = f
     try:
         for columns in (60, 80, 100, 160, 200):
             text = on_terminal(lu, "members", "list", "--limit", "50", columns=columns)
+            text, below = re.subn(r"\n +someone@example.org(?=\n)", "", text)
+            text = re.sub(r"\n +\S*EMAIL\S*(?=\n)", "", text)
+            check(below == (len(NAMES) if columns < 100 else 0), "addresses at %d" % columns)
             if columns == 60:  # the id and the name alone
                 rows = len([x for x in text.splitlines()[1:] if re.match("[0-9a-f]{8}-", x)])
             else:
@@ -507,7 +526,8 @@ def test_a_guessed_subcommand_asks():
 
 
 if __name__ == "__main__":
-    main(test_tables_align_and_fit, test_colours, test_a_small_screen_shows_what_matters,
+    main(test_a_list_at_80_columns,
+         test_tables_align_and_fit, test_colours, test_a_small_screen_shows_what_matters,
          test_watch, test_progress, test_remedies_name_the_socket,
          test_mistyped_fields_are_told, test_spellings_agree, test_a_guessed_subcommand_asks,
          test_long_lists_are_short)

@@ -24,11 +24,15 @@
 /* A name may be written from right to left.  The column after it begins with a letter, so that
  * a terminal that turns text around leaves the columns in place. */
 static const struct table_column member_columns[] = {
-    { "ID", "id", NULL, 0, 0 },           { "NAME", "name", NULL, COLUMN_SHRINKS, 0 },
-    { "CHAPTER", "chapter", NULL, 0, 5 }, { "STATUS", "status", NULL, 0, 4 },
-    { "CC", "country", NULL, 0, 6 },      { "KIND", "kind", NULL, 0, 8 },
-    { "JOINED", "joined", NULL, 0, 10 },  { "EXPIRES", "expires", NULL, 0, 9 },
-    { "EMAIL", "email", NULL, 0, 7 }
+    { "ID", "id", NULL, 0, 0 },
+    { "NAME", "name", NULL, COLUMN_SHRINKS, 0 },
+    { "CHAPTER", "chapter", NULL, 0, 6 },
+    { "STATUS", "status", NULL, 0, 4 },
+    { "CC", "country", NULL, 0, 7 },
+    { "KIND", "kind", NULL, 0, 9 },
+    { "JOINED", "joined", NULL, 0, 10 },
+    { "EXPIRES", "expires", NULL, 0, 5 },
+    { "EMAIL", "email", NULL, COLUMN_BELOW, 8 }
 };
 
 /* --- removed members ---------------------------------------------------------------------- */
