@@ -168,7 +168,14 @@ int command_split(int argc, char **argv, struct options *options, struct command
 static void report_noun(const struct options *options, const char *noun)
 {
     struct suggestion suggestion = words_suggest(noun);
+    char other[64];
 
+    if (words_contain("check-config host init join recover restore run", noun)) {
+        (void)snprintf(other, sizeof other, "chapterd %s --help", noun);
+        report_error(options, other, "unknown command \"%s\"; did you mean chapterd %s?", noun,
+                     noun);
+        return;
+    }
     for (size_t i = 0; i < COMMAND_COUNT; i++)
         words_offer(&suggestion, commands[i]->noun);
     if (suggestion.best != NULL)
@@ -191,7 +198,9 @@ static const char *list_verbs(const char *noun, char *out, size_t out_size)
 
 static void report_verb(const struct options *options, const char *noun, const char *verb)
 {
+    const struct command *list = look_up(noun, "list");
     struct suggestion suggestion = words_suggest(verb);
+    char option[32];
     char remedy[64];
     char verbs[256];
 
@@ -199,9 +208,13 @@ static void report_verb(const struct options *options, const char *noun, const c
         if (strcmp(commands[i]->noun, noun) == 0)
             words_offer(&suggestion, commands[i]->verb);
     (void)snprintf(remedy, sizeof remedy, "chapterctl help %s", noun);
+    (void)snprintf(option, sizeof option, "--%s", verb);
     if (verb[0] == '\0')
         report_error(options, remedy, "%s needs a subcommand: %s", noun,
                      list_verbs(noun, verbs, sizeof verbs));
+    else if (list != NULL && arguments_rule(list->rules, list->rule_count, option) != NULL)
+        report_error(options, remedy, "unknown command \"%s %s\"; did you mean %s list %s?",
+                     noun, verb, noun, option);
     else if (suggestion.best != NULL)
         report_error(options, remedy, "unknown command \"%s %s\"; did you mean %s %s?", noun,
                      verb, noun, suggestion.best);

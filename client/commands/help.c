@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/commands/command.h"
+#include "proto/base/words.h"
 
 #define COMMAND_COLUMN_WIDTH 18
 #define OPTION_COLUMN_WIDTH 11
@@ -51,7 +52,8 @@ static void print_overview(void)
     static const struct command *const everyday[] = {
         &command_status,      &command_doctor,       &command_web,    &command_members_list,
         &command_members_add, &command_members_edit, &command_import, &command_export,
-        &command_counts,      &command_log,          &command_invite, &command_backup
+        &command_counts,      &command_dues,         &command_log,    &command_invite,
+        &command_backup
     };
 
     puts("Usage: chapterctl [--dir DIR] [--json|--csv] COMMAND [ARGUMENTS]\n\n"
@@ -59,8 +61,8 @@ static void print_overview(void)
     for (size_t i = 0; i < COUNT_OF(everyday); i++)
         print_row(everyday[i]);
     puts("\nGroups of commands:\n"
-         "  members, tiers, retention, import, source, web, counts, days, roll, chapters,\n"
-         "  invite, offices, funding, keys, surplus, feeds, clock, config\n\n"
+         "  members, tiers, retention, import, source, web, counts, days, classes, roll,\n"
+         "  chapters, invite, offices, funding, keys, surplus, feeds, clock, config\n\n"
          "Run \"chapterctl help NAME\" for a command or a group.\n"
          "Run \"chapterctl help all\" for all commands and options.");
 }
@@ -83,9 +85,12 @@ static void print_all(void)
 
 static void print_command(const struct command *command)
 {
-    printf("Usage: chapterctl [OPTIONS] %s%s%s%s%s\n%s\n", command->noun,
-           verb_separator(command), command->verb, command->usage[0] == '\0' ? "" : " ",
-           command->usage, language_text(command->summary));
+    char name[64];
+
+    (void)snprintf(name, sizeof name, "Usage: chapterctl [OPTIONS] %s%s%s", command->noun,
+                   verb_separator(command), command->verb);
+    words_print_usage(stdout, name, command->usage);
+    puts(language_text(command->summary));
     if (command->details[0] != '\0')
         printf("\n%s", language_text(command->details));
 }

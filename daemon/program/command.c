@@ -91,9 +91,17 @@ static const char *usage_of(const char *command)
     return "";
 }
 
+void command_print_usage(FILE *stream, const char *before, const char *command)
+{
+    char name[64];
+
+    (void)snprintf(name, sizeof name, "%schapterd %s", before, command);
+    words_print_usage(stream, name, usage_of(command));
+}
+
 static bool usage_error(const char *command, int *out_exit)
 {
-    command_remedy("usage: chapterd %s %s", command, usage_of(command));
+    command_print_usage(stderr, "  usage: ", command);
     *out_exit = COMMAND_USAGE;
     return false;
 }
@@ -176,7 +184,7 @@ bool command_parse(const struct command_line *line, int argc, char **argv, int *
             only_arguments = true;
         } else if (!only_arguments &&
                    (strcmp(argv[at], "--help") == 0 || strcmp(argv[at], "-h") == 0)) {
-            command_print("usage: chapterd %s %s", argv[0], usage_of(argv[0]));
+            command_print_usage(stdout, "usage: ", argv[0]);
             *out_exit = command_flush() ? COMMAND_OK : COMMAND_FAILED;
             return false;
         } else if (!only_arguments && argv[at][0] == '-' && argv[at][1] != '\0') {

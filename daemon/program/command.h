@@ -9,6 +9,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdio.h>
 
 enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
 
@@ -66,6 +67,8 @@ struct command_line {
  * which happens after a usage error or --help has been printed. */
 bool command_parse(const struct command_line *line, int argc, char **argv, int *out_exit);
 
+/* Print `before`, and then the command with its arguments. */
+void command_print_usage(FILE *stream, const char *before, const char *command);
 /* Print an error and the command's usage.  Returns COMMAND_USAGE. */
 int command_misused(const char *command, const char *error);
 

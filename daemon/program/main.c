@@ -16,12 +16,10 @@
 struct command {
     const char *name;
     int (*run)(int argc, char **argv);
-    const char *arguments;
     const char *help;
 };
 
-#define COMMAND_ROW(name, function, arguments, help)                                           \
-    { name, command_##function, arguments, help },
+#define COMMAND_ROW(name, function, arguments, help) { name, command_##function, help },
 static const struct command commands[] = { COMMAND_TABLE(COMMAND_ROW) };
 #undef COMMAND_ROW
 #define COMMAND_COUNT COUNT_OF(commands)
@@ -41,22 +39,23 @@ int command_version(int argc, char **argv)
 static void print_commands(FILE *stream, const char *prefix)
 {
     fprintf(stream, "usage: chapterd %sCOMMAND [ARGUMENTS]\n\n", prefix);
-    for (size_t i = 0; i < COMMAND_COUNT; i++)
-        if (strncmp(commands[i].name, prefix, strlen(prefix)) == 0)
-            fprintf(stream, "  chapterd %s%s%s\n      %s\n", commands[i].name,
-                    commands[i].arguments[0] != '\0' ? " " : "", commands[i].arguments,
-                    commands[i].help);
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        if (strncmp(commands[i].name, prefix, strlen(prefix)) != 0)
+            continue;
+        command_print_usage(stream, "  ", commands[i].name);
+        fprintf(stream, "      %s\n", commands[i].help);
+    }
 }
 
 static void print_usage(FILE *stream)
 {
     print_commands(stream, "");
-    fprintf(stream, "\nDIR holds the node's keys and database. The default is "
-                    "/var/lib/chapterd for root, and\n"
-                    "$XDG_STATE_HOME/chapterd or ~/.local/state/chapterd for other users.\n"
-                    "When root runs init or join without --dir, the command also starts the "
-                    "system service.\n"
-                    "See man chapterd for details.\n");
+    fputs("\nDIR holds the node's keys and database. The default is /var/lib/chapterd for\n"
+          "root, and $XDG_STATE_HOME/chapterd or ~/.local/state/chapterd for other users.\n"
+          "When root runs init or join without --dir, the command also starts the system\n"
+          "service. See man chapterd for details.\n\n"
+          "To work with a running node, use chapterctl. Start with: chapterctl help\n",
+          stream);
 }
 
 static int unknown_command(const char *name)
@@ -72,6 +71,7 @@ static int unknown_command(const char *name)
         command_remedy("did you mean chapterd %s?", nearest);
     else
         command_remedy("run chapterd --help to list the commands");
+    command_remedy("for the status, members and backups of a running node: chapterctl help");
     return COMMAND_USAGE;
 }
 

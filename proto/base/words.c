@@ -140,6 +140,46 @@ const char *words_quote(char *out, size_t out_size, const char *text)
     return out;
 }
 
+/* --- usage -------------------------------------------------------------------------------- */
+
+#define USAGE_WIDTH 80
+#define USAGE_INDENT "           "
+
+/* Return how much of the arguments to print in `room` columns.  Break before an option if
+ * possible, and otherwise between two alternatives.  Return 0 if not even one part fits. */
+static size_t usage_break(const char *arguments, size_t room, bool splits_options)
+{
+    size_t depth = 0;
+    size_t option = 0;
+    size_t alternative = 0;
+
+    if (strlen(arguments) <= room)
+        return strlen(arguments);
+    for (size_t i = 0; i <= room; i++) {
+        depth += arguments[i] == '[';
+        depth -= arguments[i] == ']' && depth > 0;
+        if (arguments[i] == ' ' && depth == 0 && strchr("[|", arguments[i + 1]) != NULL)
+            option = i;
+        if (arguments[i] == '|' && i < room)
+            alternative = i + 1;
+    }
+    return option != 0 || !splits_options ? option : alternative;
+}
+
+void words_print_usage(FILE *stream, const char *command, const char *arguments)
+{
+    const size_t later_room = USAGE_WIDTH - strlen(USAGE_INDENT);
+    size_t length = usage_break(arguments, USAGE_WIDTH - strlen(command) - 1, false);
+
+    fprintf(stream, "%s%s%.*s\n", command, length != 0 ? " " : "", (int)length, arguments);
+    for (arguments += length; *arguments != '\0'; arguments += length) {
+        arguments += strspn(arguments, " ");
+        length = usage_break(arguments, later_room, true);
+        ASSERT(length != 0);
+        fprintf(stream, USAGE_INDENT "%.*s\n", (int)length, arguments);
+    }
+}
+
 /* --- "did you mean" ----------------------------------------------------------------------- */
 
 #define WORD_MAX 32
@@ -184,6 +224,11 @@ void words_offer(struct suggestion *suggestion, const char *candidate)
 {
     const size_t distance = distance_of(suggestion->word, candidate);
 
+    /* More than one edit may change only a third of the longer word.  "init" is no typo of
+     * "wait". */
+    if (distance > 1 && 3 * distance > strlen(candidate) &&
+        3 * distance > strlen(suggestion->word))
+        return;
     if (distance < suggestion->distance && distance < strlen(candidate)) {
         suggestion->distance = distance;
         suggestion->best = candidate;

@@ -6,6 +6,8 @@
 #ifndef CHAPTERD_WORDS_H
 #define CHAPTERD_WORDS_H
 
+#include <stdio.h>
+
 #include "proto/base/mp.h"
 
 #define WORDS_SHOWN_SIZE 16
@@ -24,6 +26,9 @@ bool words_name_valid(const char *text, size_t size_max);
  * does not fit.  Pass it through words_escape() before printing it. */
 const char *words_quote(char *out, size_t out_size, const char *text);
 #define WORDS_QUOTED_SIZE(length) (4 * (length) + 4) /* enough for any text of that length */
+
+/* Print `command` and its arguments, such as "ID [--wait S]", wrapped at 80 columns. */
+void words_print_usage(FILE *stream, const char *command, const char *arguments);
 
 /* Choose the English singular or plural for a count.  Translated texts use ngettext(). */
 static inline const char *words_plural(uint64_t count, const char *one, const char *many)

@@ -29,7 +29,7 @@ check_help() {
     "Usage: chapterctl [OPTIONS] $* "*) ;;
     *) fail "help $* does not start with its usage" ;;
     esac
-    if printf '%s\n' "$text" | sed 1d | grep '.\{81\}'; then
+    if printf '%s\n' "$text" | grep '.\{81\}'; then
         fail "help $* is wider than 80 columns"
     fi
 }
@@ -37,6 +37,9 @@ check_help() {
 short=$("$bin/chapterctl" help) || fail "help failed"
 [ "$(printf '%s\n' "$short" | fold -w 80 | wc -l)" -lt 24 ] || fail "help needs more than a screen"
 [ "$(rows "$short" | head -n 1)" = status ] || fail "help does not start with status"
+for noun in dues classes; do
+    printf '%s\n' "$short" | grep -qw $noun || fail "help does not name $noun"
+done
 
 all=$("$bin/chapterctl" help all) || fail "help failed"
 [ "$(printf '%s\n' "$all" | grep '^[A-Z].*:$')" = "Members:
@@ -93,8 +96,8 @@ while read -r command; do
     case $command in
     *" "*) printf '%s\n' "$text" | grep -q '^Subcommands:' && fail "help $command lists others" ;;
     esac
-    for option in $(printf '%s\n' "$text" | head -n 1 | grep -oE -- '[[ ]--?[a-z][a-z-]*' |
-        tr -d '['); do
+    for option in $(printf '%s\n' "$text" | sed '2,${/^ /!Q}' |
+        grep -oE -- '[[ ]--?[a-z][a-z-]*' | tr -d '['); do
         printf '%s\n' "$text" | grep -q -- "^  $option " ||
             fail "help $command does not explain $option"
     done
@@ -106,5 +109,27 @@ for words in "help memebrs" "memebrs --help" "help members lsit" "members lsit -
     # shellcheck disable=SC2086 # several words
     "$bin/chapterctl" $words >/dev/null 2>&1
     [ $? -eq 2 ] || fail "$words is not a usage error"
+done
+
+# answers WORDS TEXT: check that the program's message has the text.
+answers() {
+    # shellcheck disable=SC2086 # several words
+    "$bin/"$1 2>&1 | grep -qF -- "$2" || fail "$1 does not answer: $2"
+}
+
+daemon=$("$bin/chapterd" help)
+daemon_commands=$(printf '%s\n' "$daemon" | sed -n 's/^  chapterd \([a-z-]*\).*/\1/p' | sort -u)
+for command in $daemon_commands; do
+    [ "$command" = version ] || answers "chapterctl $command" "did you mean chapterd $command?"
+    daemon="$daemon
+$("$bin/chapterd" "$command" --help; "$bin/chapterd" "$command" --wrong 2>&1)"
+done
+if printf '%s\n' "$daemon" | grep '.\{81\}'; then
+    fail "the help of chapterd is wider than 80 columns"
+fi
+answers "chapterd status" "chapterctl help"
+answers "chapterctl members search" "did you mean members list --search?"
+for word in edit remove search; do
+    "$bin/chapterctl" $word 2>&1 | grep 'did you mean' && fail "$word is taken for a typo"
 done
 exit $failed

@@ -48,7 +48,8 @@ while read -r command; do
     # The manual has the summary before the usage.
     # shellcheck disable=SC2086 # a command can be two words
     includes "$command" "$("$bin/chapterctl" help $command |
-        sed '1{s/Usage: \(.*\)\[OPTIONS\]/\1/;h;d;}; 2G; /^Subcommands:/,$d')"
+        sed -z 's/^Usage: \([^[]*\)\[OPTIONS\]\([^\n]*\n\( [^\n]*\n\)*\)\([^\n]*\n\)/\4\1\2/' |
+        sed '/^Subcommands:/,$d')"
 done <<END
 $commands
 END

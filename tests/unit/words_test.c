@@ -22,7 +22,7 @@ static void test_nearest(void **state)
         { "frobnicate", NULL }, { "tsauts", "status" },   { "statsu", "status" },
         { "stat", "status" },   { "cuonts", "counts" },   { "member", "members" },
         { "verfy", "verify" },  { "foo", NULL },          { "xyzzy", NULL },
-        { "", NULL },
+        { "", NULL },           { "edit", NULL },         { "versus", NULL },
     };
 
     (void)state;
