@@ -15,6 +15,7 @@
 #include "client/commands/help.h"
 #include "client/commands/watch.h"
 #include "client/output/report.h"
+#include "proto/base/advice.h"
 #include "proto/base/words.h"
 
 #define TIMEOUT_SECONDS_DEFAULT 10
@@ -112,24 +113,6 @@ static enum exit_code run(const struct options *options, int argc, char **argv)
     return watch(options, command, argc, argv);
 }
 
-/* Set the program name that remedies use, including -s if given.  The string is never freed. */
-static void name_program(struct options *options)
-{
-    static const char lead[] = "chapterctl -s ";
-    const size_t lead_size = sizeof lead - 1;
-    static char *program;
-    size_t size;
-
-    if (options->socket_path == NULL)
-        return;
-    size = WORDS_QUOTED_SIZE(strlen(options->socket_path));
-    if ((program = malloc(lead_size + size)) == NULL)
-        return;
-    memcpy(program, lead, lead_size);
-    (void)words_quote(program + lead_size, size, options->socket_path);
-    options->program = program;
-}
-
 /* Save the command line, quoted for a shell, for use in remedies.  The string is never
  * freed. */
 static void name_words(struct options *options, int argc, char **argv)
@@ -166,7 +149,7 @@ static enum exit_code close_output(const struct options *options, enum exit_code
 int main(int argc, char **argv)
 {
     struct command_line line;
-    struct options options = { .program = "chapterctl",
+    struct options options = { .program = advice_program(),
                                .timeout_seconds = TIMEOUT_SECONDS_DEFAULT };
     enum exit_code code = EXIT_OK;
 
@@ -174,7 +157,8 @@ int main(int argc, char **argv)
     if (setlocale(LC_CTYPE, "") == NULL || strcmp(nl_langinfo(CODESET), "UTF-8") != 0)
         (void)setlocale(LC_CTYPE, "C.UTF-8");
     argc = command_split(argc, argv, &options, &line);
-    name_program(&options);
+    if (options.socket_path != NULL)
+        advice_set_socket(options.socket_path);
     name_words(&options, argc, argv);
     if (options.form == OUTPUT_TEXT)
         language_begin();

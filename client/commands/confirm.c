@@ -107,7 +107,7 @@ bool confirm_dissolve(struct session *session, const char *subject)
     if (can_ask(options))
         return ask(options, subject, "Dissolve this chapter?");
     if (options->form != OUTPUT_JSON)
-        print_wrapped("", subject);
+        print_advice("", "%s", subject);
     return true;
 }
 

@@ -338,7 +338,7 @@ enum exit_code election_get_day(struct session *session, const char *date, json_
     if ((code = session_request(session, "days.show", args, &day)) != EXIT_OK)
         return code;
     if (!json_flag(day, "closed")) {
-        report_error(session_options(session), "run chapterctl days close DATE at HQ",
+        report_error(session_options(session), "at hq: chapterctl days close DATE",
                      "%s is not closed yet, so its figures may still change", date);
         return EXIT_FAILED;
     }

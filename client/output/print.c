@@ -11,6 +11,7 @@
 
 #include "client/base/language.h"
 #include "client/output/terminal.h"
+#include "proto/base/advice.h"
 #include "proto/base/words.h"
 
 /* Measure the printable ASCII at the start of a text, which needs no escape. */
@@ -82,45 +83,131 @@ size_t print_wrapped_lines(void)
     return wrapped_lines;
 }
 
-/* Print text wrapped at width, or on one line if width is 0. */
-static void put_wrapped(FILE *stream, size_t width, const char *first, const char *text)
+struct wrap {
+    FILE *stream;
+    size_t width; /* 0: never wrap */
+    size_t indent;
+    size_t column;
+};
+
+/* Check whether text of this width needs a new line. */
+static bool is_too_wide(const struct wrap *wrap, size_t width)
 {
-    size_t indent = terminal_text_width(first);
+    return wrap->width != 0 && wrap->column > wrap->indent &&
+           wrap->column + 1 + width > wrap->width;
+}
+
+static void break_line(struct wrap *wrap, const char *end)
+{
+    fprintf(wrap->stream, "%s\n%*s", end, (int)wrap->indent, "");
+    wrapped_lines++;
+    wrap->column = wrap->indent;
+}
+
+static void put_word(struct wrap *wrap, const char *word)
+{
+    if (wrap->column > wrap->indent) {
+        fputc(' ', wrap->stream);
+        wrap->column++;
+    }
+    fputs(word, wrap->stream);
+    wrap->column += terminal_text_width(word);
+}
+
+/* Take the next word of a command.  Spaces between single quotes belong to the word. */
+static char *take_argument(char **rest)
+{
+    char *const word = *rest;
+    char *end = word;
+
+    for (bool quoted = false; *end != '\0' && (quoted || *end != ' '); end++)
+        if (*end == '\\' && !quoted && end[1] != '\0')
+            end++;
+        else if (*end == '\'')
+            quoted = !quoted;
+    *rest = *end == '\0' ? NULL : end + 1;
+    *end = '\0';
+    return word;
+}
+
+/* Print a command so that it can be pasted into a shell.  It moves to the next line as a whole.
+ * If it is wider than a line, its lines end in a backslash. */
+static void put_command(struct wrap *wrap, char *command)
+{
+    static const char continued[] = " \\";
+
+    if (is_too_wide(wrap, terminal_text_width(command)))
+        break_line(wrap, "");
+    while (command != NULL) {
+        const char *word = take_argument(&command);
+        const size_t reserve = command != NULL ? strlen(continued) : 0;
+
+        if (is_too_wide(wrap, terminal_text_width(word) + reserve))
+            break_line(wrap, continued);
+        put_word(wrap, word);
+    }
+}
+
+/* Print text wrapped at width, or on one line if width is 0. */
+static void put_wrapped(FILE *stream, size_t width, const char *first, const char *text,
+                        bool has_commands)
+{
+    struct wrap wrap = { stream, width, terminal_text_width(first), 0 };
     char *escaped = print_escaped_copy(text);
     char *rest = escaped;
-    size_t column;
 
     print_escaped(stream, first);
-    for (; rest != NULL && *rest == ' '; rest++, indent++)
+    for (; rest != NULL && *rest == ' '; rest++, wrap.indent++)
         fputc(' ', stream);
-    column = indent;
-    for (char *word; (word = strsep(&rest, " ")) != NULL;) {
-        const size_t word_width = terminal_text_width(word);
+    wrap.column = wrap.indent;
+    while (rest != NULL) {
+        char *const piece = rest;
+        const size_t command_length = has_commands ? advice_command_length(piece) : 0;
 
-        if (column > indent && width != 0 && column + 1 + word_width > width) {
-            fprintf(stream, "\n%*s", (int)indent, "");
-            wrapped_lines++;
-            column = indent;
-        } else if (column > indent) {
-            fputc(' ', stream);
-            column++;
+        rest += command_length;
+        (void)strsep(&rest, " ");
+        if (command_length != 0) {
+            put_command(&wrap, piece);
+            continue;
         }
-        fputs(word, stream);
-        column += word_width;
+        if (is_too_wide(&wrap, terminal_text_width(piece)))
+            break_line(&wrap, "");
+        put_word(&wrap, piece);
     }
     fputc('\n', stream);
     free(escaped);
     wrapped_lines++;
 }
 
+static void put_advice(FILE *stream, size_t width, const char *first, const char *text)
+{
+    char *here = advice_copy(text);
+
+    put_wrapped(stream, width, first, here != NULL ? here : "out of memory", true);
+    free(here);
+}
+
 void print_wrapped(const char *first, const char *text)
 {
-    put_wrapped(stdout, terminal_width(), first, text);
+    put_wrapped(stdout, terminal_width(), first, text, false);
 }
 
 void print_wrapped_error(const char *first, const char *text)
 {
-    put_wrapped(stderr, terminal_error_width(), first, text);
+    put_advice(stderr, terminal_error_width(), first, text);
+}
+
+void print_advice(const char *first, const char *format, ...)
+{
+    va_list arguments;
+    char *text;
+
+    va_start(arguments, format);
+    text = language_format(format, arguments);
+    va_end(arguments);
+    if (text != NULL)
+        put_advice(stdout, terminal_width(), first, text);
+    free(text);
 }
 
 void print_line(const char *format, ...)

@@ -29,7 +29,12 @@ void print_line(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void print_wrapped(const char *first, const char *text);
 /* Return the number of wrapped lines printed, which tells how much of the screen is left. */
 size_t print_wrapped_lines(void);
-/* Like print_wrapped(), but for standard error. */
+/* Like print_line(), with a prefix, for a message that may suggest commands.  Each command
+ * names the node (see advice.h), and is wrapped so that it can be pasted.  Do not use this for
+ * the fields of members, which must be shown as they are. */
+void print_advice(const char *first, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Print such a message to standard error. */
 void print_wrapped_error(const char *first, const char *text);
 
 #endif

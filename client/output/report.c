@@ -11,33 +11,20 @@
 #include "client/base/language.h"
 #include "client/base/temporary.h"
 #include "client/output/print.h"
+#include "proto/base/advice.h"
 
-/* Replace the dots in "sudo chapterctl -s SOCKET ..." with the command that the user typed. */
-static char *with_command(const struct options *options, const char *remedy)
+char *report_remedy_here(const struct options *options, const char *remedy)
 {
     static const char again[] = "sudo chapterctl ";
     const char *dots = strstr(remedy, " ...");
     char *text = NULL;
 
     if (options->words == NULL || dots == NULL || strncmp(remedy, again, sizeof again - 1) != 0)
-        return strdup(remedy);
+        return advice_copy(remedy);
     return asprintf(&text, "%.*s %s%s", (int)(dots - remedy), remedy, options->words,
                     dots + 4) < 0
                ? NULL
                : text;
-}
-
-/* If this command was given a socket, the suggested command needs it too. */
-char *report_remedy_here(const struct options *options, const char *remedy)
-{
-    static const char program[] = "chapterctl ";
-    const size_t size = sizeof program - 1;
-    char *text = NULL;
-
-    if (options->socket_path == NULL || strncmp(remedy, program, size) != 0 ||
-        strncmp(remedy + size, "help", 4) == 0)
-        return with_command(options, remedy);
-    return asprintf(&text, "%s%s", options->program, remedy + size - 1) < 0 ? NULL : text;
 }
 
 static void report_text(const char *remedy, const char *error)

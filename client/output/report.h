@@ -10,8 +10,9 @@
 #include "chapterd/status.h"
 #include "client/base/options.h"
 
-/* Return a copy of a remedy that the user can run as it is.  If it starts with "chapterctl ",
- * add this command's -s option.  The caller frees the result.  Return NULL if out of memory. */
+/* Return a copy of a remedy that the user can run as it is (see advice.h).  The dots in
+ * "sudo chapterctl -s SOCKET ..." become the command that the user typed.  The caller frees the
+ * result.  Return NULL if out of memory. */
 char *report_remedy_here(const struct options *options, const char *remedy);
 /* Print "chapterctl: what happened" and "try: remedy", or {"error","remedy"} under --json. */
 void report_error(const struct options *options, const char *remedy, const char *format, ...)

@@ -12,6 +12,7 @@
 #include "client/pg/activity.h"
 #include "client/pg/commands.h"
 #include "client/pg/sql.h"
+#include "proto/base/advice.h"
 #include "proto/base/words.h"
 
 #define NODE_TIMEOUT_MS 60000 /* compacting a large store must not abort a long load */
@@ -95,6 +96,7 @@ static bool parse(struct pg *pg, int argc, char **argv, struct call *call)
             break;
         case 's':
             pg->options.socket_path = optarg;
+            advice_set_socket(optarg);
             break;
         case 'v':
             pg->options.verbose = true;

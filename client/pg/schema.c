@@ -85,7 +85,7 @@ static bool is_usable(struct pg *pg, const struct about *about)
                        pg->name, about->version, VERSION);
     if (about->left)
         return pg_fail(pg, FAILURE_SETUP, "run chapterd-pg init to use it again",
-                       "the database %s was unregistered with chapterd-pg leave", pg->name);
+                       "the database %s was unregistered with \"chapterd-pg leave\"", pg->name);
     if (about->node[0] != '\0' &&
         (strcmp(about->node, pg->node) != 0 || strcmp(about->federation, pg->federation) != 0))
         return pg_fail(pg, FAILURE_SETUP,

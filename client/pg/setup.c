@@ -29,7 +29,7 @@ enum exit_code pg_init(struct pg *pg)
         print_line("  Add each reader in the same way:");
         print_line("    CREATE USER NAME IN ROLE chapterd_reader;");
         print_line("  Start the mirror:");
-        print_line("    systemctl enable --now chapterd-pg (or chapterd-pg run)");
+        print_advice("", "    systemctl enable --now chapterd-pg (or chapterd-pg run)");
     } else if (from < to) {
         print_line("Migrated %s from version %u to %u.", pg->name, from, to);
     } else {
@@ -80,7 +80,7 @@ static bool empty_database(struct pg *pg)
     }
     if (!leads)
         return pg_fail(pg, FAILURE_SETUP, "systemctl disable --now chapterd-pg",
-                       "chapterd-pg run is still running on %s", pg->name);
+                       "\"chapterd-pg run\" is still running on %s", pg->name);
     /* Register first, in case the node has never seen this database.  Otherwise there would be
      * no name to unregister. */
     return feed_confirm(pg, &none) && sql_end(pg, schema_begin(pg) && delete_all(pg));

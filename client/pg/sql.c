@@ -17,7 +17,7 @@ static const char how_to_connect[] =
 
 static const char canceled[] =
     "find out what cancels or ends the sessions of chapterd-pg, and exempt them. No data is "
-    "lost, and chapterd-pg run tries again.";
+    "lost, and \"chapterd-pg run\" tries again.";
 
 /* Mark the rest of a function as a wait for the server.  activity.c reports a long one. */
 #define WAITING(pg)                                                                            \
@@ -46,7 +46,8 @@ static bool fail(struct pg *pg, const PGresult *result)
         { "25006", FAILURE_READ_ONLY,
           "list the primary server in PGHOST, or turn off default_transaction_read_only" },
         { "40P01", FAILURE_OTHER,
-          "see the server's log for the other session. No data is lost, and chapterd-pg run "
+          "see the server's log for the other session. No data is lost, and \"chapterd-pg "
+          "run\" "
           "tries again." },
         { "42501", FAILURE_SETUP,
           "run init as the database administrator (postgres), and all other commands as a "

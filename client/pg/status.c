@@ -85,8 +85,9 @@ static enum exit_code print_status(const struct pg *pg, const json_t *status, si
     if (pg->problem[0] != '\0')
         print_line("The last attempt to update the database failed: %s", pg->problem);
     if (!json_flag(status, "running") && !sql_is_read_only(pg))
-        print_line("The database is not being updated. Run systemctl start chapterd-pg, or "
-                   "chapterd-pg run.");
+        print_advice("",
+                     "The database is not being updated. Run systemctl start chapterd-pg, or "
+                     "chapterd-pg run.");
     print_databases(json_object_get(status, "databases"), pg->name);
     if (json_array_size(feeds) == 0)
         return EXIT_OK;

@@ -278,8 +278,9 @@ static void print_proof(const struct pg *pg, const struct proof *proof, bool rep
     if (ok == feeds)
         return;
     (void)table_print_objects(&pg->options, columns, COUNT_OF(columns), proof->differences);
-    print_line("%s", repaired ? "These feeds were reloaded."
-                              : "Run chapterd-pg verify --repair to reload these feeds.");
+    print_advice("", "%s",
+                 repaired ? "These feeds were reloaded."
+                          : "Run chapterd-pg verify --repair to reload these feeds.");
 }
 
 enum exit_code pg_verify(struct pg *pg, bool repair)

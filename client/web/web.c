@@ -121,9 +121,10 @@ bool web_admit(void *context, const struct http_request *request, struct http_an
         return api_admit(&web->api, request, out);
     language_use(http_header(request, "Accept-Language"));
     if (!guard_knows_host(&web->guard, http_header(request, "Host")))
-        return refuse(out, 403, "the server does not accept this host name",
-                      "open the address that chapterctl web printed. If you use a proxy, give "
-                      "its address with --origin");
+        return refuse(
+            out, 403, "the server does not accept this host name",
+            "open the address that \"chapterctl web\" printed. If you use a proxy, give "
+            "its address with --origin");
     if (strcmp(request->method, "POST") == 0 && api_name(request) != NULL)
         return admit_api(web, request, out);
     if (strcmp(request->method, "GET") != 0 && strcmp(request->method, "HEAD") != 0)

@@ -130,7 +130,7 @@ enum status form_written(struct request *request, enum status status)
         return status;
     return request_refuse(
         request, REFUSAL("chapter-full"), status,
-        "remove old records, or ask HQ to raise the limit: chapterctl "
+        "remove old records, or ask HQ to raise the limit. At HQ: chapterctl "
         "chapters edit CHAPTER --records-max N --bytes-max SIZE",
         "this node has reached the size limit set by HQ, or the maximum of %d "
         "records of this kind",

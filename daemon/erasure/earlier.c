@@ -155,10 +155,10 @@ enum status earlier_find_remains(const struct remains_search *search)
 
         status = erased_find(search->node, ERASED_ID, slice_of(slot.member, ID_SIZE), &erased);
         if (erased == ERASED_NOT && count++ < REMAINS_NAMED_MAX)
-            remains_add(
-                search,
-                remains_at_chapter("duplicate", &record, ", unless that is a namesake", remedy),
-                "Another present or removed member has this person's name.");
+            remains_add(search,
+                        remains_at_chapter(search, "duplicate", &record,
+                                           ", unless that is a namesake", remedy),
+                        "Another present or removed member has this person's name.");
     }
     remains_add_rest(search, "duplicate", count, "present or removed member has",
                      "present or removed members have");

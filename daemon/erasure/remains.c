@@ -88,13 +88,13 @@ static enum status find_offices(const struct remains_search *search)
             if (count++ >= REMAINS_NAMED_MAX)
                 continue;
             remains_add(search,
-                        (struct remain){
-                            .kind = "office",
-                            .chapter = chapter,
-                            .id = office.id,
-                            .in_nodes = true,
-                            .remedy = remains_command("offices remove", office.id, chapter,
-                                                      ", unless that is a namesake", remedy) },
+                        (struct remain){ .kind = "office",
+                                         .chapter = chapter,
+                                         .id = office.id,
+                                         .in_nodes = true,
+                                         .remedy = remains_command(
+                                             search, "offices remove", office.id, chapter,
+                                             ", unless that is a namesake", remedy) },
                         "%s has an office that names this person: %.*s, from %s.", chapter,
                         (int)office.seat.size, (const char *)office.seat.data,
                         date_format(office.begins, date));
@@ -130,7 +130,7 @@ static enum status find_income(const struct remains_search *search)
                                      .id = income.id,
                                      .in_nodes = true,
                                      .remedy = remains_command(
-                                         "funding remove", income.id, "hq",
+                                         search, "funding remove", income.id, "hq",
                                          ", then add it under another source", remedy) },
                     "An income entry of %llu names this person as its source.",
                     (unsigned long long)income.year);
@@ -291,7 +291,7 @@ static enum status find_nodes(const struct remains_search *search)
     if (!report->recorded)
         remains_add(
             search,
-            remains_at_chapter("unrecorded", &search->here,
+            remains_at_chapter(search, "unrecorded", &search->here,
                                " once it accepts changes and is below its size limit", remedy),
             "The erasure is not recorded on other nodes, so restoring an older backup of %s "
             "could bring this person back.",

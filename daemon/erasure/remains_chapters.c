@@ -68,11 +68,12 @@ static void add_later(const struct remains_search *search, const struct trail_st
     else if (strcmp(later->chapter, search->here.chapter) == 0 &&
              merges_kept(search->node, search->here.member, (uint8_t[ID_SIZE]){ 0 }) == OK)
         remains_add(
-            search, remains_at_chapter("merged", later, "", remedy),
+            search, remains_at_chapter(search, "merged", later, "", remedy),
             "This record was merged into another one, which still has the person's data.");
     else
         remains_add(
-            search, remains_at_chapter("later_chapter", revoked ? &at_hq : later, "", remedy),
+            search,
+            remains_at_chapter(search, "later_chapter", revoked ? &at_hq : later, "", remedy),
             holds ? "This person was transferred to %s, and is still a member there."
                   : "This person was transferred to %s, which may still have their data.",
             later->chapter);
@@ -138,7 +139,7 @@ enum status remains_find_receiver(const struct remains_search *search)
             return status;
         if (status != NOT_FOUND &&
             erased_record(node, feeds_find(node, there.chapter), there.member, &value) != OK) {
-            remains_add(search, remains_at_chapter("later_chapter", &there, "", remedy),
+            remains_add(search, remains_at_chapter(search, "later_chapter", &there, "", remedy),
                         "%s has taken this person in, and may still have their data.",
                         there.chapter);
             break;
@@ -183,7 +184,7 @@ static enum reach add_unerased(const struct remains_search *search,
 {
     const char *code = former->chapter;
     char remedy[REMAINS_COMMAND_SIZE];
-    struct remain remain = remains_at_chapter("former_chapter", former, "", remedy);
+    struct remain remain = remains_at_chapter(search, "former_chapter", former, "", remedy);
 
     if (!is_enrolled(search->node, code)) {
         remain.remedy = "Ask that chapter to delete the person's data.";
@@ -192,7 +193,7 @@ static enum reach add_unerased(const struct remains_search *search,
                     "from its history.",
                     code);
     } else if (trail_is_forgotten(search->node, former)) {
-        remain.remedy = remains_command("members erase", former->member, code,
+        remain.remedy = remains_command(search, "members erase", former->member, code,
                                         " once it is below its size limit", remedy);
         remains_add(
             search, remain,
@@ -214,7 +215,7 @@ static enum reach add_unerased(const struct remains_search *search,
             code);
     } else {
         remain.awaited = true;
-        remain.remedy = remains_command("members erase", former->member, code,
+        remain.remedy = remains_command(search, "members erase", former->member, code,
                                         " if it does not happen by itself", remedy);
         remains_add(search, remain,
                     "The former chapter %s has not erased this person yet. It does so %s.",
@@ -230,7 +231,7 @@ static void add_revoked(const struct remains_search *search, const struct trail_
 {
     const struct trail_stop at_hq = trail_at("hq", former->member);
     char remedy[REMAINS_COMMAND_SIZE];
-    struct remain remain = remains_at_chapter("former_chapter", &at_hq, "", remedy);
+    struct remain remain = remains_at_chapter(search, "former_chapter", &at_hq, "", remedy);
 
     remain.chapter = former->chapter;
     remain.awaited = later != REACH_STOPPED;
@@ -246,7 +247,7 @@ static void add_erased(const struct remains_search *search, const struct trail_s
     const char *code = former->chapter;
     char remedy[REMAINS_COMMAND_SIZE];
     struct remain remain =
-        remains_at_chapter("former_chapter", former, " to see the details", remedy);
+        remains_at_chapter(search, "former_chapter", former, " to see the details", remedy);
 
     remain.awaited = state.purge != 0 && is_enrolled(search->node, code);
     if (state.purge != 0)
@@ -310,7 +311,7 @@ enum status remains_find_former_chapters(const struct remains_search *search)
             continue;
         }
         if (is_member) {
-            remains_add(search, remains_at_chapter("former_chapter", &stop, "", remedy),
+            remains_add(search, remains_at_chapter(search, "former_chapter", &stop, "", remedy),
                         "This person is also a member of the former chapter %s.", stop.chapter);
             break;
         }
@@ -356,7 +357,8 @@ static void add_kept(const struct remains_search *search, const struct trail_sto
     const struct trail_stop at_hq = trail_at("hq", kept->member);
     const bool revoked = remains_is_revoked(search->node, kept->chapter);
     char remedy[REMAINS_COMMAND_SIZE];
-    struct remain remain = remains_at_chapter("linked", revoked ? &at_hq : kept, "", remedy);
+    struct remain remain =
+        remains_at_chapter(search, "linked", revoked ? &at_hq : kept, "", remedy);
 
     remain.chapter = kept->chapter;
     if (erased_trail_covers(search->node, kept))
@@ -417,8 +419,8 @@ static void add_applicant(const struct remains_search *search, uint32_t feed,
         store_get_row(&node->turn->txn, generation, made->member, &row) != OK)
         return;
     member_facts_of(row.value[TIER_FEDERATION], &facts);
-    struct remain remain =
-        remains_at_chapter("former_chapter", made, " if it does not happen by itself", remedy);
+    struct remain remain = remains_at_chapter(search, "former_chapter", made,
+                                              " if it does not happen by itself", remedy);
 
     remain.awaited = is_enrolled(node, made->chapter);
     if (remains_is_revoked(node, made->chapter))
@@ -428,8 +430,8 @@ static void add_applicant(const struct remains_search *search, uint32_t feed,
         remains_add(
             search, remain,
             "%s received this person as an applicant, and has not erased them yet. It may "
-            "be offline or suspended, need an upgrade, or wait for chapterctl members "
-            "lapse --confirm.",
+            "be offline or suspended, need an upgrade, or need to run chapterctl members lapse "
+            "--confirm.",
             made->chapter);
 }
 

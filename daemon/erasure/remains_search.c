@@ -4,12 +4,15 @@
 #include "daemon/erasure/files.h"
 #include "daemon/records/erased.h"
 #include "daemon/trust/roster.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #define TEXT_SIZE (BACKUP_PATH_SIZE + 256)
 
@@ -40,14 +43,27 @@ void remains_add_rest(const struct remains_search *search, const char *kind, siz
             words_plural(count - REMAINS_NAMED_MAX, one, many));
 }
 
-const char *remains_command(const char *words, const uint8_t id[ID_SIZE], const char *chapter,
-                            const char *more, char out[REMAINS_COMMAND_SIZE])
+/* Begin a remedy with the chapter at which it must run, unless that is this node. */
+static void begin_command(const struct remains_search *search, const char *chapter,
+                          char out[REMAINS_COMMAND_SIZE])
+{
+    if (strcmp(chapter, search->node->self->code) == 0)
+        (void)snprintf(out, REMAINS_COMMAND_SIZE, "chapterctl ");
+    else
+        (void)snprintf(out, REMAINS_COMMAND_SIZE, "at %s: chapterctl ", chapter);
+}
+
+const char *remains_command(const struct remains_search *search, const char *words,
+                            const uint8_t id[ID_SIZE], const char *chapter, const char *more,
+                            char out[REMAINS_COMMAND_SIZE])
 {
     char text[UUID_TEXT_SIZE];
 
     uuid_format(id, text);
-    (void)snprintf(out, REMAINS_COMMAND_SIZE, "chapterctl %s %s   (run this at %s%s)", words,
-                   text, chapter, more);
+    begin_command(search, chapter, out);
+    text_add(out, REMAINS_COMMAND_SIZE, "%s %s", words, text);
+    if (more[0] != '\0')
+        text_add(out, REMAINS_COMMAND_SIZE, "   (run this%s)", more);
     return out;
 }
 
@@ -87,9 +103,8 @@ void remains_add_nameless(const struct remains_search *search, const char *chapt
 {
     char remedy[REMAINS_COMMAND_SIZE];
 
-    (void)snprintf(remedy, sizeof remedy,
-                   "chapterctl offices list --all   (run this at %s, and look for the name)",
-                   chapter);
+    begin_command(search, chapter, remedy);
+    text_add(remedy, sizeof remedy, "offices list --all   (look for the name)");
     remains_add(
         search,
         (struct remain){ .kind = "unchecked_offices",
@@ -101,13 +116,14 @@ void remains_add_nameless(const struct remains_search *search, const char *chapt
         chapter);
 }
 
-struct remain remains_at_chapter(const char *kind, const struct trail_stop *stop,
-                                 const char *more, char remedy[REMAINS_COMMAND_SIZE])
+struct remain remains_at_chapter(const struct remains_search *search, const char *kind,
+                                 const struct trail_stop *stop, const char *more,
+                                 char remedy[REMAINS_COMMAND_SIZE])
 {
     return (struct remain){ .kind = kind,
                             .chapter = stop->chapter,
                             .id = stop->member,
                             .in_nodes = true,
-                            .remedy = remains_command("members erase", stop->member,
+                            .remedy = remains_command(search, "members erase", stop->member,
                                                       stop->chapter, more, remedy) };
 }

@@ -45,11 +45,13 @@ void remains_add_rest(const struct remains_search *search, const char *kind, siz
 /* Report that a chapter could not check its offices. */
 void remains_add_nameless(const struct remains_search *search, const char *chapter);
 /* Format a remedy that runs a command on `id` at a chapter.  Returns `out`. */
-const char *remains_command(const char *words, const uint8_t id[ID_SIZE], const char *chapter,
-                            const char *more, char out[REMAINS_COMMAND_SIZE]);
+const char *remains_command(const struct remains_search *search, const char *words,
+                            const uint8_t id[ID_SIZE], const char *chapter, const char *more,
+                            char out[REMAINS_COMMAND_SIZE]);
 /* Make a finding whose remedy is to erase that membership. */
-struct remain remains_at_chapter(const char *kind, const struct trail_stop *stop,
-                                 const char *more, char remedy[REMAINS_COMMAND_SIZE]);
+struct remain remains_at_chapter(const struct remains_search *search, const char *kind,
+                                 const struct trail_stop *stop, const char *more,
+                                 char remedy[REMAINS_COMMAND_SIZE]);
 
 bool remains_is_revoked(const struct node *node, const char *code);
 enum status remains_get_fact(struct node *node, const uint8_t record[ID_SIZE], const char *fact,

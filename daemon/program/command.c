@@ -7,6 +7,7 @@
 #include "daemon/program/settings.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
+#include "proto/base/advice.h"
 #include "proto/base/words.h"
 
 #include <errno.h>
@@ -30,11 +31,13 @@ __attribute__((format(printf, 3, 0))) static void print_escaped(FILE *stream,
                                                                 va_list arguments)
 {
     char text[MESSAGE_TEXT_SIZE];
+    char here[MESSAGE_TEXT_SIZE];
     char escaped[2 * MESSAGE_TEXT_SIZE];
 
     if (vsnprintf(text, sizeof text, format, arguments) < 0)
         return;
-    (void)words_escape(escaped, sizeof escaped, slice_of_text(text), "");
+    (void)advice_write(here, sizeof here, text);
+    (void)words_escape(escaped, sizeof escaped, slice_of_text(here), "");
     fprintf(stream, "%s%s\n", before, escaped);
 }
 
@@ -202,6 +205,16 @@ bool command_parse(const struct command_line *line, int argc, char **argv, int *
 
 /* --- DIR ---------------------------------------------------------------------------------- */
 
+void command_advise_for(const char *dir)
+{
+    char socket[COMMAND_PATH_SIZE + sizeof CONTROL_PATH_SUFFIX];
+
+    if (strcmp(dir, COMMAND_SYSTEM_DIRECTORY) == 0) /* a plain chapterctl finds the service */
+        return;
+    (void)snprintf(socket, sizeof socket, "%s" CONTROL_PATH_SUFFIX, dir);
+    advice_set_socket(socket);
+}
+
 const char *command_directory(const char *given, char buffer[COMMAND_PATH_SIZE])
 {
     const char *state = getenv("XDG_STATE_HOME");
@@ -218,8 +231,11 @@ const char *command_directory(const char *given, char buffer[COMMAND_PATH_SIZE])
         length = snprintf(buffer, COMMAND_PATH_SIZE, "%s/.local/state/chapterd", home);
     else
         length = 0;
-    if (length > 0 && length < COMMAND_PATH_SIZE)
+    if (length > 0 && length < COMMAND_PATH_SIZE) {
+        if (given != NULL)
+            command_advise_for(buffer);
         return buffer;
+    }
     command_error("cannot determine the node's directory from --dir or $HOME");
     command_remedy("give a valid path with --dir DIR");
     return NULL;

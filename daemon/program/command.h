@@ -17,7 +17,7 @@ enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
  * argv[0].  A name can have two words. */
 #define COMMAND_TABLE(X)                                                                       \
     X("init", init, "--hq --dir DIR [--name NAME] [--listen HOST:PORT] [--advertise HOST]",    \
-      "create a federation and its headquarters (HQ); print the fingerprint and recovery key") \
+      "create a federation and its headquarters (HQ), and print the recovery key")             \
     X("join", join,                                                                            \
       "[TOKEN|-] --dir DIR [--listen HOST:PORT [--advertise HOST] | --dial-only] "             \
       "[--proxy URL|none] [--proxy-credentials FILE] [--preset minimal|default]",              \
@@ -25,8 +25,7 @@ enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
     X("restore", restore, "FILE --dir DIR [--identity KEYFILE|-]",                             \
       "restore a node's directory from a backup")                                              \
     X("recover", recover, "--dir DIR",                                                         \
-      "let HQ resume after a restore or a lost key; read the recovery key from standard "      \
-      "input")                                                                                 \
+      "let HQ resume after a restore or a lost key; asks for the recovery key")                \
     X("run", run, "--dir DIR [--config FILE] [--log-format=text|json]",                        \
       "run the daemon in the foreground")                                                      \
     X("check-config", check_config, "[FILE] [--dir DIR] [--json]",                             \
@@ -87,8 +86,10 @@ void command_note(const char *format, ...) __attribute__((format(printf, 1, 2)))
 
 #define COMMAND_PATH_SIZE 4096
 #define COMMAND_SYSTEM_DIRECTORY "/var/lib/chapterd" /* used by the system service */
-/* Return `given`, or the current user's default directory if `given` is NULL.  Prints an error
- * and returns NULL if there is no usable path. */
+/* Make the commands that messages suggest act on the node in `dir` (see advice.h). */
+void command_advise_for(const char *dir);
+/* Return `given`, or the current user's default directory if `given` is NULL.  Later messages
+ * are about that node.  Prints an error and returns NULL if there is no usable path. */
 const char *command_directory(const char *given, char buffer[COMMAND_PATH_SIZE]);
 /* Return the path of the configuration file in /etc if that file exists and `dir` is the system
  * service's directory without a configuration file of its own.  Otherwise return NULL. */

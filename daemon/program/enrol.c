@@ -311,8 +311,8 @@ void enrol_ask_until_approved(const struct token *token, const struct identity *
         return;
     hex_format(identity->curve_public, KEY_SIZE, key);
     command_note("Waiting for HQ to approve this chapter.");
-    command_remedy("at HQ, check that chapterctl invite list shows the key below, then run "
-                   "chapterctl invite approve ID");
+    command_remedy("ask HQ to run chapterctl invite list, to check that it shows the key "
+                   "below, and then to run chapterctl invite approve ID");
     command_remedy("this chapter's key: %s", key);
     do {
         (void)sleep(APPROVAL_PAUSE_S);

@@ -61,7 +61,7 @@ static void explain_locked(const char *dir, struct explanation *explanation)
     if (directory_lock(dir, &fd, &pid) == LOCKED && pid != 0) {
         explain_say(explanation, "another chapterd (process %ld) is using %s", pid, dir);
         explain_advise(explanation,
-                       "use chapterctl to talk to that daemon, or stop it: kill %ld", pid);
+                       "talk to that daemon with chapterctl status, or stop it: kill %ld", pid);
         return;
     }
     directory_unlock(&fd);
@@ -256,7 +256,7 @@ static void explain_live_copy(const char *dir, const char *quoted,
     explain_advise(
         explanation,
         "Use the original directory if it still exists. Otherwise run mv %s %s.before, then "
-        "chapterd restore FILE --dir %s with a file from chapterctl backup. If you have "
+        "chapterd restore FILE --dir %s with a file from \"chapterctl backup\". If you have "
         "none, try a copy from another day. A chapter can also ask HQ to run chapterctl "
         "chapters rekey, and join again. The recovery guide is "
         "/usr/share/doc/chapterd/daemon/doc/recovery.md",
@@ -274,7 +274,7 @@ static void explain_foreign(const char *dir, const char *quoted,
         bits == 64 ? 32 : 64, bits);
     explain_advise(
         explanation,
-        "run chapterctl backup FILE with the original chapterd. Then run mv %s %s.before "
+        "use the original chapterd to run chapterctl backup FILE. Then run mv %s %s.before "
         "here, followed by chapterd restore FILE --dir %s",
         quoted, quoted, quoted);
 }

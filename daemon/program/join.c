@@ -72,7 +72,7 @@ static bool no_token(const struct join *join)
     }
     command_error("join needs an invitation token");
     command_remedy(
-        "pass the token that HQ created with chapterctl invite: chapterd join TOKEN%s",
+        "pass the token that HQ created with \"chapterctl invite\": chapterd join TOKEN%s",
         join->place);
     command_remedy("or read it from a file: chapterd join -%s < FILE", join->place);
     return false;
@@ -104,7 +104,7 @@ static bool get_token(struct join *join)
         return true;
     command_error("the token is not valid: %s", reason);
     command_remedy("copy the whole token again (it starts with \"chapterd1.\"), or ask HQ to "
-                   "create a new one with chapterctl invite");
+                   "run chapterctl invite for a new one");
     return false;
 }
 
@@ -138,12 +138,12 @@ static void remedy_repeat(const struct join *join)
 static void remedy_new_token(const struct join *join)
 {
     if (join->hosted) {
-        command_remedy("ask HQ to create a new token with chapterctl invite %s, then run the "
+        command_remedy("ask HQ to run chapterctl invite %s for a new token, then run the "
                        "same command with that token",
                        join->token.code);
         return;
     }
-    command_remedy("ask HQ to create a new token with chapterctl invite %s, then run chapterd "
+    command_remedy("ask HQ to run chapterctl invite %s for a new token, then run chapterd "
                    "join TOKEN%s%s",
                    join->token.code, join->place, join->where);
 }
@@ -190,14 +190,15 @@ static void explain_full(const struct join *join, const struct wire_enrolled *an
     if (answer->roster_seq == ENROL_WHY_NO_PLACE) {
         command_error("HQ is full: its roster has reached the limit of %d chapters",
                       ORIGINS_MAX);
-        command_remedy("run chapterctl chapters list at HQ to see them. HQ itself and "
+        command_remedy("to see them, run this at HQ: chapterctl chapters list. HQ itself and "
                        "suspended or revoked chapters count toward the limit, so this chapter "
                        "has to join another federation.");
         return;
     }
     command_error("HQ is full: its disk or database has no space for another chapter");
-    command_remedy("run chapterctl explain hq at HQ to see which directory is full. Free some "
-                   "space there, or raise store_size and restart HQ's daemon.");
+    command_remedy(
+        "to see which directory is full, run this at HQ: chapterctl explain hq. Free some "
+        "space there, or raise store_size and restart HQ's daemon.");
     remedy_repeat(join);
 }
 
@@ -234,7 +235,7 @@ static void explain_answer(const struct join *join, const struct identity *ident
         break;
     case ENROL_NOT_NOW:
         command_error("HQ is online but cannot enroll a chapter right now");
-        command_remedy("run chapterctl status at HQ to see why");
+        command_remedy("to see why, run this at HQ: chapterctl status");
         remedy_repeat(join);
         break;
     default:

@@ -201,8 +201,7 @@ static int look_at_need(const char *dir, const char *quoted, const struct standi
         command_error("HQ's connection key, %s/keys/curve, is missing. Chapters recognize HQ "
                       "only by this key.",
                       dir);
-        command_remedy(
-            "restore it from a backup (every file written by chapterctl backup contains it)");
+        command_remedy("restore it from a backup (every backup contains it)");
         return COMMAND_FAILED;
     }
     if (!sign && !standing->signed_before) {

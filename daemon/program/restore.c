@@ -26,7 +26,7 @@
 /* --- the key file of --identity ----------------------------------------------------------- */
 
 #define USE_SECRET                                                                             \
-    "use the secret that chapterctl keys backup printed. It starts with AGE-SECRET-KEY-1."
+    "use the secret that \"chapterctl keys backup\" printed. It starts with AGE-SECRET-KEY-1."
 
 static const struct {
     const char *error, *remedy;
@@ -103,7 +103,7 @@ static int explain_file(const char *file, enum status status)
 {
     if (status == INVALID || status == STORE_DAMAGED) {
         command_error("%s is not a chapterd backup, or is incomplete or damaged", file);
-        command_remedy("use another backup file written by chapterctl backup");
+        command_remedy("use another backup file written by \"chapterctl backup\"");
     } else if (status == UNSUPPORTED || status == STORE_NEWER) {
         command_error("%s was written by a different version of chapterd", file);
         command_remedy("restore it with the version that wrote it");
@@ -174,7 +174,7 @@ static void explain_no_match(const struct restore *restore, const struct age_ide
 
     if (restore->identity == NULL) {
         command_error("%s is encrypted, and no key was given", restore->file);
-        command_remedy("add --identity KEYFILE with the secret that chapterctl keys backup "
+        command_remedy("add --identity KEYFILE with the secret that \"chapterctl keys backup\" "
                        "printed, or --identity - to type it");
         return;
     }

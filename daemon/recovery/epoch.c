@@ -337,7 +337,7 @@ bool epoch_waits(struct node *node, const char **out_text, const char **out_reme
     } else if (quota_is_exceeded(&feeds_own(node)->quota)) {
         *out_text =
             "the data being fetched back exceeds the size limit that HQ set for this chapter";
-        *out_remedy = "ask HQ to raise the limit: chapterctl chapters edit CHAPTER "
+        *out_remedy = "ask HQ to raise the limit. At HQ: chapterctl chapters edit CHAPTER "
                       "--records-max N --bytes-max SIZE";
     } else if (node->signing->phase == EPOCH_BEGINNING && link_to_hq(node) == NULL) {
         *out_text = "HQ is unreachable, and it has the only copy of the fields in tier hq";

@@ -97,7 +97,7 @@ static void cut(struct node *node, uint32_t peer, const char *reason)
 {
     log_event(LOG_WARNING,
               "event=peer_cut peer=%s reason=%s pause_s=%d remedy=\"Contact the peer's "
-              "operator. HQ can block the peer with chapterctl chapters suspend %s\"",
+              "operator. To block the peer, run this at HQ: chapterctl chapters suspend %s\"",
               node->feeds->peers[peer]->code, reason, PAUSE_MS / 1000,
               node->feeds->peers[peer]->code);
     links_drop_incoming(node, peer);

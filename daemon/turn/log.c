@@ -4,6 +4,7 @@
  * Values can come from untrusted peers, so both formats pass them through words_escape(). */
 #include "daemon/turn/log.h"
 #include "daemon/io/clock.h"
+#include "proto/base/advice.h"
 #include "proto/base/log_queue.h"
 #include "proto/base/words.h"
 
@@ -199,6 +200,7 @@ void log_event(enum log_level level, const char *format, ...)
 {
     struct line line = { .size = 0 };
     char text[TEXT_SIZE];
+    char here[TEXT_SIZE];
     va_list arguments;
     int length;
 
@@ -210,7 +212,11 @@ void log_event(enum log_level level, const char *format, ...)
     if (length < 0)
         return;
     format_line(&line, level, text);
-    keep(line.bytes, line.size);
+    keep(line.bytes, line.size); /* without the socket, because a report names no files */
+    if (advice_write(here, sizeof here, text) != strlen(text)) {
+        line.size = 0;
+        format_line(&line, level, here);
+    }
     log_queue_put(line.bytes, line.size);
 }
 
@@ -221,9 +227,9 @@ static size_t format_gap(uint64_t count, char out[LOG_LINE_SIZE])
 
     (void)snprintf(text, sizeof text,
                    "event=log_dropped lines=%llu remedy=\"check the program or disk that "
-                   "receives this log. chapterctl report FILE saves the latest lines, also the "
+                   "receives this log. %s report FILE saves the latest lines, also the "
                    "dropped ones.\"",
-                   (unsigned long long)count);
+                   (unsigned long long)count, advice_program());
     format_line(&line, LOG_WARNING, text);
     memcpy(out, line.bytes, line.size);
     return line.size;

@@ -118,7 +118,8 @@ def test_a_restore_and_a_wrong_clock():
         fr = f.join("fr", listen=False)
         check(fr.add(name="Ann")["ok"], "a member")
         said = " ".join(hq.ctl("doctor", check=False)[1].split())
-        check("No chapter had joined yet" in said and "chapterctl backup" in said, said)
+        advice = "chapterctl -s %s backup" % hq.socket
+        check("No chapter had joined yet" in said and advice in said, said)
         backup(fr, "first")
         pass_to(f, "2031-06-12 12:00")
         check(days(hq) == (10, "chapters"), last(hq))

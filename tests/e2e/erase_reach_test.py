@@ -230,7 +230,8 @@ def test_what_remains():
         check(not result["clean"] and "everywhere" not in text, text)
         check({x["id"] for x in remains(result, "office")} == {office, filled}, result)
         check([x["id"] for x in remains(result, "income")] == [gift], result)
-        for wanted in ("chapterctl offices remove " + office, "june.rejects.csv", held,
+        removal = "chapterctl -s %s offices remove %s" % (hq.socket, office)
+        for wanted in (removal, "june.rejects.csv", held,
                        "roll of " + ELECTION, "database reports", "exports"):
             check(wanted in text, "%s is missing in %s" % (wanted, text))
         for unwanted in ("too-early", "afterward", "uennevat", "Odile"):

@@ -10,6 +10,7 @@ import ctypes
 import json
 import os
 import random
+import re
 import resource
 import shutil
 import signal
@@ -48,6 +49,17 @@ for variable in [name for name in os.environ if name.lower().endswith("_proxy")]
 
 # Who runs tests in the background of a shell has them ignore Ctrl-C, and all that they start.
 signal.signal(signal.SIGINT, signal.default_int_handler)
+
+
+# With these arguments, chapterctl prints data for programs, or examples that suit any node.
+WITHOUT_ADVICE = {"--json", "--csv", "apply", "metrics", "completion", "help", "--help", "-h"}
+PLAIN_COMMAND = re.compile(r'(at \S+: |to run:? |other node, run: |(?<!=)")?chapterctl '
+                           r"(?!(?:-s|--dir|help|hq hqkeys1|and|does|is|that)\b)[a-z-]+ ?\S*", re.I)
+
+
+def advice_without_node(text):
+    """List the commands in a text that name neither a socket nor the node that should run them."""
+    return [found[0] for found in PLAIN_COMMAND.finditer(text) if not found[1]]
 
 
 def die_with_parent():
@@ -189,14 +201,19 @@ class Node:
     def kill(self):
         return self.stop(signal.SIGKILL)
 
-    def ctl(self, *args, check=True, stdin=None, timeout=60):
-        """Runs chapterctl against this node: (exit code, stdout, stderr)."""
+    def ctl(self, *args, check=True, stdin=None, timeout=60, advises=True):
+        """Runs chapterctl against this node: (exit code, stdout, stderr).  The commands that a
+        text suggests must name the node, unless advises is False."""
         run = subprocess.run([os.path.join(self.bin, "chapterctl"), "-s", self.socket, *args],
                              input=stdin, stdin=None if stdin is not None else subprocess.DEVNULL,
                              capture_output=True, text=True, timeout=timeout * SLOW)
         if check and run.returncode != 0:
             raise Failed("chapterctl %s at %s: exit %d\n%s%s" % (
                 " ".join(args), self.code, run.returncode, run.stdout[-2000:], run.stderr[-2000:]))
+        if advises and self.bin == BIN and WITHOUT_ADVICE.isdisjoint(args):
+            for line in advice_without_node(run.stdout + run.stderr):
+                raise Failed("chapterctl %s at %s: this would run at another node: %s" % (
+                    " ".join(args), self.code, line))
         return run.returncode, run.stdout, run.stderr
 
     def ask(self, command, seconds=10, **arguments):

@@ -21,7 +21,7 @@ def screen(node, *words):
     """Return what a terminal of 80 by 24 shows, as one line.  All of it must fit."""
     text = on_terminal(node, *words, env={"NO_COLOR": "1"})
     check(sum(1 + max(len(x) - 1, 0) // 80 for x in text.splitlines()) < 24, "too long: " + text)
-    return " ".join(text.split())
+    return " ".join(re.sub(r"\\\r?\n", "", text).split())  # a shell joins continued lines too
 
 
 def shows(node, command, pattern):

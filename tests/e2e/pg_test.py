@@ -270,7 +270,7 @@ def node_refuses(node):
 def test_operator():
     with Federation() as f, Federation() as other, postgres.Server() as server:
         db = server.database("view", f.hq, init=False)
-        says(db.pg("run", code=1), "chapterd-pg init")
+        says(db.pg("run", code=1), "chapterd-pg -s %s init" % f.hq.socket)
         says(db.pg("init", code=1), "administrator")
         same(db.init()["former_version"], 0)
         says(db.pg("init", PGUSER="postgres"), "is ready")

@@ -135,7 +135,8 @@ def migrate(old):
     before = columns_of(old)
     check("LU|3" in old.psql("TABLE counts_by_country").stdout, "schema 2 counts differently")
     old.psql("DELETE FROM member WHERE chapter = 'lu'")
-    check("chapterd-pg init" in old.pg("verify", "--repair").stderr, "it asks for the migration")
+    check("chapterd-pg -s %s init" % old.node.socket in old.pg("verify", "--repair").stderr,
+          "it asks for the migration")
     old.node.ctl("members", "add", "name=Pending", "status=pending")
     old.start()
     wait_until(lambda: old.column("SELECT name FROM member WHERE status = 'pending'"), MENDED,

@@ -43,22 +43,22 @@ static void describe_handover(const json_t *preview, const char *who, char text[
             " HQ does not have the name of %lld of them, and passes on \"(name unknown)\".",
             json_count(preview, "nameless"));
     if (json_object_get(preview, "withholding") != NULL)
-        text_add(
-            text, TEXT_SIZE,
-            " %s hides countries and dates from other chapters. They become visible unless %s "
-            "has run chapterctl tiers preset minimal.",
-            code, into);
+        text_add(text, TEXT_SIZE,
+                 " %s hides countries and dates from other chapters. To keep them hidden, "
+                 "first ask %s to run chapterctl tiers preset minimal.",
+                 code, into);
     if (is(preview, "suspended"))
         text_add(text, TEXT_SIZE,
                  " %s is suspended, so HQ lacks the erasures and unsubscriptions that it has "
                  "recorded since. To get them, run chapterctl chapters resume %s first.",
                  code, code);
     else if (is(preview, "current"))
-        text_add(text, TEXT_SIZE,
-                 " Private fields, such as phone numbers, do not go along. To keep those, run "
-                 "chapterctl members transfer --all --to %s at %s first. That command also "
-                 "says how to keep those of linked members.",
-                 into, code);
+        text_add(
+            text, TEXT_SIZE,
+            " Private fields, such as phone numbers, do not go along. To keep those, first run "
+            "this at %s: chapterctl members transfer --all --to %s. That command also "
+            "says how to keep those of linked members.",
+            code, into);
     else if (!is(preview, "revoked"))
         text_add(text, TEXT_SIZE,
                  " %s is not in contact with HQ. Changes that it has not sent are lost.", code);
@@ -154,7 +154,7 @@ static void print_report(const struct options *options, const json_t *report)
     }
     print_line("  %-14s %s", "pending", json_text(report, "waits_for"));
     if (json_text(report, "remedy")[0] != '\0')
-        print_line("  %-14s %s", "next", json_text(report, "remedy"));
+        print_advice("", "  %-14s %s", "next", json_text(report, "remedy"));
     /* Without --into, the command would purge the members at an HQ that lost the decision. */
     report_notice(options,
                   "to follow the dissolution, run: %s chapters dissolve %s%s%s --wait 60",
@@ -205,7 +205,7 @@ static bool preview(struct session *session, json_t *args, bool dry_run,
     if (options->form == OUTPUT_JSON)
         print_json(stdout, reply);
     else if (is(reply, "preview"))
-        print_wrapped("", text);
+        print_advice("", "%s", text);
     else
         print_report(options, reply);
     report_notice(options, "this was a dry run, so nothing was changed");

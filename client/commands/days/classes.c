@@ -64,7 +64,7 @@ static enum exit_code run_classes(struct session *session, struct arguments argu
                       "voting rights.",
                       DAY_NOTICE_DAYS);
     if (json_array_size(rows) == 0)
-        report_notice(options, "There are no classes. To declare one, run chapterctl classes "
-                               "set NAME=vote at HQ.");
+        report_notice(options, "There are no classes. To declare one, run this at HQ: "
+                               "chapterctl classes set NAME=vote");
     return table_print_objects(options, columns, COUNT_OF(columns), rows);
 }

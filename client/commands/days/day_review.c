@@ -94,7 +94,7 @@ static bool any_row_gives(const json_t *rows, const char *reason)
     return false;
 }
 
-static void print_advice(const json_t *day)
+static void print_next_steps(const json_t *day)
 {
     const json_t *rows = json_object_get(day, "review");
 
@@ -105,8 +105,8 @@ static void print_advice(const json_t *day)
         print_line(
             "open question: the chapter imports its list again, and answers the question.");
     if (any_row_has(rows, "named"))
-        print_line("To see who they are: chapterctl days show %s --names",
-                   json_text(day, "date"));
+        print_advice("", "To see who they are: chapterctl days show %s --names",
+                     json_text(day, "date"));
 }
 
 enum exit_code day_print_review(const struct options *options, const json_t *day)
@@ -143,7 +143,7 @@ enum exit_code day_print_review(const struct options *options, const json_t *day
         code = table_print(table);
         JSON_FOR_EACH (chapter, chapters)
             day_print_class_difference(day, chapter);
-        print_advice(day);
+        print_next_steps(day);
     }
     day_note_alarms(options, day);
     return code;

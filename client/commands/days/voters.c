@@ -107,7 +107,7 @@ static bool report_list(const struct options *options, const json_t *summary)
         if (json_flag(row, "withholds"))
             report_warning(options,
                            "%s withholds names or end dates, so the list lacks its %lld %s. "
-                           "Ask it for the file from chapterctl roll export.",
+                           "Ask it to run chapterctl roll export, and to send the file.",
                            json_text(row, "chapter"), json_count(row, "signed"),
                            json_plural(row, "signed", "voter", "voters"));
         else
@@ -282,7 +282,7 @@ static void print_quorum(const struct options *options, const struct electorate 
                    json_string_value(json_array_get(without, i)));
     for (size_t i = 0; i < json_array_size(doubted); i++)
         print_line("%s may have lost its voter roll in a recovery after the count, but is "
-                   "included in this figure. Only that node can tell, with chapterctl status.",
+                   "included in this figure. To find out, ask it to run chapterctl status.",
                    json_string_value(json_array_get(doubted, i)));
     if (listed == NULL)
         report_notice(options, "A person who joined two chapters directly is counted twice. At "

@@ -46,9 +46,8 @@ static enum exit_code print_rows(const struct options *options,
     if (hidden)
         report_notice(options, "amounts are stored only at HQ and in its backups");
     if (json_array_size(rows) == 0)
-        report_notice(
-            options,
-            "No income has been recorded. To record some, run chapterctl funding add at HQ.");
+        report_notice(options, "No income has been recorded. To record some, run this at HQ: "
+                               "chapterctl funding add");
     return code;
 }
 

@@ -158,7 +158,7 @@ static enum exit_code print_one(const struct options *options, json_t *chapter)
         join_seats(rule, "wanted");
         join_seats(rule, "found");
         if (options->form == OUTPUT_TEXT && json_text(rule, "remedy")[0] != '\0')
-            print_wrapped("  to do: ", json_text(rule, "remedy"));
+            print_advice("  to do: ", "%s", json_text(rule, "remedy"));
     }
     return table_print_objects(options, columns, COUNT_OF(columns), rules);
 }
@@ -204,8 +204,8 @@ static enum exit_code run_health(struct session *session, struct arguments argum
     if (!by_region)
         explain_undated(options, chapters);
     if (first != NULL && json_array_size(json_object_get(first, "rules")) == 0)
-        report_notice(options, "There are no rules yet. To set one, run chapterctl chapters "
-                               "rules set RULE=VALUE at HQ.");
+        report_notice(options, "There are no rules yet. To set one, run this at HQ: chapterctl "
+                               "chapters rules set RULE=VALUE");
     return code;
 }
 

@@ -413,8 +413,8 @@ static void print_sums(const struct import_print *print, const struct import *im
     print_absent(import);
     print_rejects(import);
     if (import->number != 0)
-        print_line("this is import %" PRIu64 ". To undo it, run: %s import undo %" PRIu64,
-                   import->number, import->options->program, import->number);
+        print_advice("", "this is import %" PRIu64 ". To undo it, run: %s import undo %" PRIu64,
+                     import->number, import->options->program, import->number);
     if (!import->apply && !print->of_source)
         print_line(
             "this was a dry run, so nothing was changed. To import the file, add --apply");

@@ -66,8 +66,8 @@ static void print_left(const json_t *left)
     const char *field = json_text(left, "field");
 
     if (field[0] == '\0') {
-        print_line("kept     %s  %s: %s", json_text(left, "id"), json_text(left, "name"),
-                   json_text(left, "reason"));
+        print_advice("", "kept     %s  %s: %s", json_text(left, "id"), json_text(left, "name"),
+                     json_text(left, "reason"));
         return;
     }
     print_line("kept     %s  %s: %s %s", json_text(left, "id"), json_text(left, "name"), field,

@@ -60,7 +60,6 @@ static void print_settings(const json_t *source)
 static void print_state(const struct options *options, const json_t *source)
 {
     enum source_stop stop = STOP_NONE;
-    char *remedy;
 
     print_wrapped("state:       ", json_text(source, "state"));
     if (source_stop_find(slice_of_text(json_text(source, "cause")), &stop))
@@ -76,17 +75,17 @@ static void print_state(const struct options *options, const json_t *source)
                    json_text(source, "last_read"), json_count(source, "rows"),
                    json_count(source, "rejected"), json_count(source, "missing"));
     if (json_count(source, "kept") != 0)
-        print_line("stale cells: %lld not imported. To list them, run: %s source run --dry-run",
-                   json_count(source, "kept"), options->program);
+        print_advice(
+            "", "stale cells: %lld not imported. To list them, run: %s source run --dry-run",
+            json_count(source, "kept"), options->program);
     if (json_count(source, "import_id") != 0)
         print_line("last change: import %lld (warnings: %lld)", json_count(source, "import_id"),
                    json_count(source, "warnings"));
     if (strcmp(json_text(source, "state"), "fresh") == 0)
         return;
-    remedy = report_remedy_here(options, stop != STOP_NONE ? source_stop_words(stop)->remedy
-                                                           : "chapterctl source run --dry-run");
-    print_wrapped("try:         ", remedy != NULL ? remedy : "");
-    free(remedy);
+    print_advice("try:         ", "%s",
+                 stop != STOP_NONE ? source_stop_words(stop)->remedy
+                                   : "chapterctl source run --dry-run");
 }
 
 enum exit_code source_print(const struct options *options, const json_t *source)
@@ -175,8 +174,8 @@ static void print_success(const struct options *options, const struct source_run
     if (!run->dry)
         import_print_kept_count(counts->kept);
     if (run->pass.number != 0)
-        print_line("this is import %" PRIu64 ". To undo it, run: %s import undo %" PRIu64,
-                   run->pass.number, options->program, run->pass.number);
+        print_advice("", "this is import %" PRIu64 ". To undo it, run: %s import undo %" PRIu64,
+                     run->pass.number, options->program, run->pass.number);
     if (!run->dry &&
         json_count(run->notes, "missing") > json_count(run->notes, "missing_accepted"))
         print_line("members who are missing from the list stay as they are. Add them to the "

@@ -109,7 +109,7 @@ static enum exit_code print_persons(const struct options *options, struct list *
         report_notice(options,
                       "%zu e-mail %s in several chapters. For one person, ask one chapter to "
                       "transfer its member, and "
-                      "the other to answer with chapterctl members transfers merge ID. Or "
+                      "the other to run chapterctl members transfers merge ID. Or "
                       "accept this with chapterctl members dupes keep ID. For two records in "
                       "one chapter, use chapterctl members merge KEEP OTHER.",
                       count, words_plural(count, "address is", "addresses are"));

@@ -27,8 +27,8 @@ static void print_remains(const json_t *report, bool in_nodes, const char *headi
         if (heading != NULL)
             print_line("%s", heading);
         heading = NULL;
-        print_wrapped("  - ", json_text(remain, "text"));
-        print_wrapped("    ", json_text(remain, "remedy"));
+        print_advice("  - ", "%s", json_text(remain, "text"));
+        print_advice("    ", "%s", json_text(remain, "remedy"));
     }
 }
 

@@ -70,12 +70,14 @@ static void print_rule(const json_t *rule)
                json_count(rule, "years"), json_plural(rule, "years", "year", "years"),
                json_count(rule, "erased"), json_plural(rule, "erased", "member", "members"));
     if (json_text(rule, "blocked")[0] != '\0')
-        print_line("It erases nobody at the moment, because %s. For details: chapterctl status",
-                   json_text(rule, "blocked"));
+        print_advice(
+            "", "It erases nobody at the moment, because %s. For details: chapterctl status",
+            json_text(rule, "blocked"));
     if (json_flag(rule, "paused"))
-        print_line("It is paused, because this node was recovered. To resume it: chapterctl "
-                   "retention set %lld",
-                   json_count(rule, "years"));
+        print_advice("",
+                     "It is paused, because this node was recovered. To resume it: chapterctl "
+                     "retention set %lld",
+                     json_count(rule, "years"));
 }
 
 static void print_totals(const json_t *totals)
@@ -86,11 +88,12 @@ static void print_totals(const json_t *totals)
                json_plural(totals, "due", "member is", "members are"),
                json_text(totals, "date"));
     if (json_count(totals, "unconfirmed") != 0)
-        print_line("%lld more %s entered with an old date, or before an upgrade. To confirm "
-                   "the list and erase them: chapterctl retention set %lld",
-                   json_count(totals, "unconfirmed"),
-                   json_plural(totals, "unconfirmed", "was", "were"),
-                   json_count(totals, "years"));
+        print_advice("",
+                     "%lld more %s entered with an old date, or before an upgrade. To confirm "
+                     "the list and erase them: chapterctl retention set %lld",
+                     json_count(totals, "unconfirmed"),
+                     json_plural(totals, "unconfirmed", "was", "were"),
+                     json_count(totals, "years"));
     if (json_count(totals, "in_transfer") != 0)
         print_line("%lld more %s kept during a transfer.", json_count(totals, "in_transfer"),
                    json_plural(totals, "in_transfer", "is", "are"));

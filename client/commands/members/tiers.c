@@ -171,11 +171,11 @@ static void explain_minimal(void)
         "country or expiry date, and they delete the values that they have.");
     print_line("HQ and this chapter keep every field that they have. Dues, election rolls, "
                "lapsing and transfers work as before.");
-    print_line(
-        "The federation's figures are the same on every node. Counts by country or month "
-        "of joining will therefore show your members as unknown, also at HQ and here, and "
-        "estimates of past years cannot date them. HQ and you can count them with "
-        "chapterctl members count.");
+    print_advice(
+        "", "The federation's figures are the same on every node. Counts by country or month "
+            "of joining will therefore show your members as unknown, also at HQ and here, and "
+            "estimates of past years cannot date them. HQ and you can count them with "
+            "chapterctl members count.");
     print_line("The id of an existing member still shows when the member was entered. Tallies "
                "that are already signed keep their figures by country.");
 }

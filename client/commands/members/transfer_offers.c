@@ -214,8 +214,8 @@ static enum exit_code conclude(const struct options *options, json_t *total, con
                       json_plural(total, "already", "member had", "members had"), to);
     if (!dry_run && offered != 0)
         report_notice(options,
-                      "The members stay in this chapter until %s runs chapterctl members "
-                      "transfers accept all.",
+                      "The members stay in this chapter until %s accepts them. Ask it to run "
+                      "chapterctl members transfers accept all.",
                       to);
     return transfer_batch_report_skipped(options, json_object_get(total, "skipped"));
 }

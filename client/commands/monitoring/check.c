@@ -15,6 +15,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/base/advice.h"
 #include "proto/base/words.h"
 
 #define WARNING_SECONDS_DEFAULT 60
@@ -296,8 +297,10 @@ static char *tell(const struct check *check)
 /* Print the line.  Replace any '|' in the text, because it would start the performance data. */
 static void print_text(const struct check *check, const char *text)
 {
-    char *line = print_escaped_copy(text);
+    char *here = advice_copy(text);
+    char *line = here != NULL ? print_escaped_copy(here) : NULL;
 
+    free(here);
     for (char *at = line; at != NULL && (at = strchr(at, '|')) != NULL;)
         *at = '/';
     printf("CHAPTERD %s: %s%s%s\n", state_titles[check->state],

@@ -81,7 +81,7 @@ static void print_wrong(const char *file, const json_t *result)
 
     JSON_FOR_EACH (row, wrong) {
         print_line("%s:%lld: %s", file, json_count(row, "line"), json_text(row, "error"));
-        print_wrapped("  try: ", json_text(row, "remedy"));
+        print_advice("  try: ", "%s", json_text(row, "remedy"));
     }
     if (more > 0)
         print_line("and %lld more", more);
@@ -93,11 +93,11 @@ static void print_changes(const json_t *result, bool reloaded)
 
     JSON_FOR_EACH (row, changes) {
         const bool restart = json_flag(row, "restart");
-        const char *when = reloaded ? "applied" : "run chapterctl config reload to apply it";
+        const char *when = reloaded ? "applied" : "to apply it, run chapterctl config reload";
 
-        print_line("%s = \"%s\" (%s \"%s\"): %s", json_text(row, "setting"),
-                   json_text(row, "to"), reloaded && !restart ? "was" : "currently",
-                   json_text(row, "from"), restart ? "restart the daemon to apply it" : when);
+        print_advice("", "%s = \"%s\" (%s \"%s\"): %s", json_text(row, "setting"),
+                     json_text(row, "to"), reloaded && !restart ? "was" : "currently",
+                     json_text(row, "from"), restart ? "restart the daemon to apply it" : when);
     }
 }
 

@@ -286,8 +286,7 @@ static bool check_file(const struct options *options, const char *path, struct s
     case FEEDS_FILE_GOOD:
         break;
     case FEEDS_FILE_STRANGE:
-        report_error(options,
-                     "create the file on the other node with chapterctl feeds export FILE",
+        report_error(options, "ask the other node to run chapterctl feeds export FILE",
                      "%s was not written by feeds export", path);
         return false;
     case FEEDS_FILE_NEWER:

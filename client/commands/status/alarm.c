@@ -44,16 +44,15 @@ void alarm_print(const struct options *options, const json_t *alarm)
     const bool is_notice =
         json_object_get(alarm, "code") != NULL && json_object_get(alarm, "level") == NULL;
     char *shorter = options->verbose ? NULL : shorten_ids(json_text(alarm, "text"));
-    char *remedy = report_remedy_here(options, json_text(alarm, "remedy"));
+    const char *remedy = json_text(alarm, "remedy");
 
     if (options->color && !is_notice)
         fputs("\033[31m", stdout);
-    print_wrapped(is_notice ? "  * " : "  ! ",
-                  shorter != NULL ? shorter : json_text(alarm, "text"));
+    print_advice(is_notice ? "  * " : "  ! ", "%s",
+                 shorter != NULL ? shorter : json_text(alarm, "text"));
     if (options->color && !is_notice)
         fputs("\033[0m", stdout);
-    if (remedy != NULL && remedy[0] != '\0')
-        print_wrapped("    try: ", remedy);
-    free(remedy);
+    if (remedy[0] != '\0')
+        print_advice("    try: ", "%s", remedy);
     free(shorter);
 }

@@ -113,11 +113,12 @@ static void print_totals(const json_t *counts)
         return;
     }
     if (json_count(counts, "missing") != 0)
-        print_line("These figures leave out %lld %s. To see why: chapterctl days show %.10s",
-                   json_count(counts, "missing"),
-                   json_plural(counts, "missing", "chapter whose tally this node lacks",
-                               "chapters whose tallies this node lacks"),
-                   json_text(counts, "as_of"));
+        print_advice("",
+                     "These figures leave out %lld %s. To see why: chapterctl days show %.10s",
+                     json_count(counts, "missing"),
+                     json_plural(counts, "missing", "chapter whose tally this node lacks",
+                                 "chapters whose tallies this node lacks"),
+                     json_text(counts, "as_of"));
     print_line("as of %s, %lld of %lld %s %s", json_text(counts, "as_of"),
                json_count(counts, "chapters_current"), json_count(counts, "chapters_total"),
                json_plural(counts, "chapters_total", "chapter", "chapters"),
@@ -221,9 +222,10 @@ static void note_withheld(const struct options *options, const json_t *counts)
     else if (strcmp(source, "tallies") == 0)
         withheld_note(options, counts, WITHHELD_IN_TALLIES);
     else if (strcmp(by, "country") == 0 || strcmp(by, "month") == 0)
-        withheld_note(options, counts,
-                      "Those members are counted as unknown. HQ and the chapter itself "
-                      "can count them with chapterctl members count.");
+        withheld_note(
+            options, counts,
+            "Those members are counted as unknown. To count them, ask HQ or the chapter itself "
+            "to run chapterctl members count.");
     else
         withheld_note(options, counts, "The number of countries may therefore be too low.");
 }

@@ -25,11 +25,11 @@ static void print_finding(const struct options *options, const json_t *finding)
                    json_text(finding, "check"));
     if (options->color)
         fputs(ok ? "\033[32m" : "\033[31m", stdout);
-    print_wrapped(first, json_text(finding, "text"));
+    print_advice(first, "%s", json_text(finding, "text"));
     if (options->color)
         fputs("\033[0m", stdout);
     if (!ok && remedy != NULL)
-        print_wrapped("            try: ", remedy);
+        print_advice("            try: ", "%s", remedy);
     free(remedy);
 }
 

@@ -208,10 +208,10 @@ static void word_trouble(json_t *result)
     json_set_text(result, "remedy", remedy);
 }
 
-void explain_print(const struct options *options, const json_t *result)
+void explain_print(const json_t *result)
 {
     const char *cause = json_text_or(result, "cause_detail", "cause");
-    char *remedy = report_remedy_here(options, json_text(result, "remedy"));
+    const char *remedy = json_text(result, "remedy");
     const bool is_dissolved = json_flag(result, "dissolved");
 
     if (strcmp(cause, "alone") == 0 && !json_flag(result, "own"))
@@ -223,10 +223,9 @@ void explain_print(const struct options *options, const json_t *result)
     if (!is_dissolved)
         print_head(result);
     fputc('\n', stdout);
-    print_wrapped("why:  ", json_text(result, "text"));
-    if (remedy != NULL && remedy[0] != '\0')
-        print_wrapped("next: ", remedy);
-    free(remedy);
+    print_advice("why:  ", "%s", json_text(result, "text"));
+    if (remedy[0] != '\0')
+        print_advice("next: ", "%s", remedy);
 }
 
 enum exit_code explain_request(struct session *session, json_t *args, json_t **out_result)
@@ -276,7 +275,7 @@ static enum exit_code run_explain(struct session *session, struct arguments argu
     else if (options->form == OUTPUT_CSV)
         code = print_row(options, result);
     else {
-        explain_print(options, result);
+        explain_print(result);
         fputc('\n', stdout);
         if ((code = print_paths(options, json_object_get(result, "path"))) == EXIT_OK &&
             options->verbose)

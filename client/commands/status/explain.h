@@ -9,6 +9,6 @@
 enum exit_code explain_request(struct session *session, json_t *args,
                                json_t **out_result) MUST_CHECK;
 /* Print the state, its cause and the remedy. */
-void explain_print(const struct options *options, const json_t *result);
+void explain_print(const json_t *result);
 
 #endif

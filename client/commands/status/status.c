@@ -304,7 +304,7 @@ static void print_verdict(const struct options *options, const json_t *node,
     if (options->color)
         fputs("\033[0m", stdout);
     if (alarms == 0 && count_unwell(feeds) != 0)
-        print_line("  For the cause, run %s status CHAPTER.", options->program);
+        print_advice("", "  For the cause, run %s status CHAPTER.", options->program);
 }
 
 static void print_backup(const char *label, const json_t *backup)
@@ -381,7 +381,7 @@ static enum exit_code print_chapter(const struct options *options, const json_t 
         (void)add_causes(options, causes, json_object_get(status, "alarms"),
                          json_flag(why, "own") ? NULL : json_text(why, "chapter"));
     if (json_array_size(causes) == 0)
-        explain_print(options, why);
+        explain_print(why);
     else
         print_line("%s, %s: needs attention", json_text(why, "chapter"),
                    json_text(why, "name"));

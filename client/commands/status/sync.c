@@ -140,9 +140,10 @@ static void print_waited(const struct options *options, const json_t *result)
         if (in_step)
             printf("in sync after %lld s\n", seconds);
         else
-            print_line("still not in sync after %lld s (run %s status to see which chapters "
-                       "are behind)",
-                       seconds, options->program);
+            print_advice("",
+                         "still not in sync after %lld s (run %s status to see which chapters "
+                         "are behind)",
+                         seconds, options->program);
         if (away[0] != '\0')
             print_line("did not wait for these silent nodes: %s", away);
     }

@@ -445,10 +445,8 @@ static void look_versions(struct diagnosis *diagnosis)
         return;
     }
     (void)value_version(newest, version);
-    (void)snprintf(
-        remedy, sizeof remedy,
-        "install chapterd %s on this machine, then run: sudo systemctl restart chapterd",
-        version);
+    (void)snprintf(remedy, sizeof remedy,
+                   "install chapterd %s on this machine, then restart the daemon", version);
     tell(diagnosis, "versions", remedy,
          "other nodes run version %s, but this node still runs %s", version, CHAPTERD_VERSION);
 }

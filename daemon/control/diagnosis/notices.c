@@ -98,7 +98,7 @@ static void about_silence(struct node *node, struct listing *notices)
     }
     if (count != 0)
         alarm_add(notices, ALARM("chapters-silent", .count = count, .name = names.text),
-                  "ask them to switch on their computer and run chapterctl status. If a "
+                  "ask them to switch on their computer and to run chapterctl status. If a "
                   "chapter has closed, use chapters dissolve.",
                   "%zu %s been silent for weeks: %s%s", count,
                   words_plural(count, "chapter has", "chapters have"), codes.text,

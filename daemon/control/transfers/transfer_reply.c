@@ -84,8 +84,8 @@ enum status transfer_reply_explain(struct request *request, enum status status,
     if (status == TOO_LARGE || (status == REFUSED && result->status == TOO_LARGE))
         return request_refuse(
             request, REFUSAL("chapter-full"), status,
-            "try again when the other transfers have finished, or ask HQ to raise the limit: "
-            "chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE",
+            "try again when the other transfers have finished, or ask HQ to raise the limit. "
+            "At HQ: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE",
             "this chapter has reached the size limit that HQ set");
     if (status != REFUSED || result->error == NULL)
         return status;

@@ -272,6 +272,7 @@ static int run(struct add *add)
     CLEANUP(file_close) int lock = -1;
     const struct hosted *chapter = &add->chapter;
 
+    command_advise_for(chapter->dir);
     if (!hosted_need_root() || !setup_address(chapter->name, add->address) ||
         !hosted_lock(chapter, &lock) || !can_run(chapter) || !make_node(add) || !start(add))
         return COMMAND_FAILED;

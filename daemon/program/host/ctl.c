@@ -92,6 +92,7 @@ int command_host_ctl(int argc, char **argv)
     const struct command_line line = { NULL, 0, &name };
     static char path[PATH_MAX];
     struct hosted chapter;
+    static char option[sizeof "-s" + sizeof chapter.control_socket];
     int code;
 
     /* Everything after the name is for chapterctl. */
@@ -101,11 +102,13 @@ int command_host_ctl(int argc, char **argv)
         return command_misused(argv[0], "needs a chapter's name and a command, such as status");
     if (!hosted_need_root() || !hosted_find(name, &chapter))
         return COMMAND_FAILED;
-    argv[1] = (char *)subprocess_find_client(path);
+    /* With -s, the commands that chapterctl suggests name this chapter too. */
+    (void)snprintf(option, sizeof option, "-s%s", chapter.control_socket);
+    argv[0] = (char *)subprocess_find_client(path);
+    argv[1] = option;
     (void)signal(SIGPIPE, SIG_DFL);
-    if (setenv("CHAPTERD_SOCKET", chapter.control_socket, 1) == 0)
-        (void)execvp(argv[1], argv + 1);
-    command_error("cannot start %s: %s", argv[1], strerror(errno));
+    (void)execvp(argv[0], argv);
+    command_error("cannot start %s: %s", argv[0], strerror(errno));
     command_remedy("reinstall chapterd");
     return COMMAND_FAILED;
 }
