@@ -82,7 +82,7 @@ def pass_midnight(screen, society, date, midnight, zoe):
         signed(society, date, off)
         society.nodes["fr"].ctl("members", "edit", zoe, "status=active", "expires=2099-12-31")
         screen.say("Zoé renews after midnight, which is too late for this count date.")
-        run_shown(screen, society.hq, "days", "show", date, first=9, last=4)
+        run_shown(screen, society.hq, "days", "show", date, first=7)
         start_ahead(society, off, ahead)
         day = signed(society, date, [])
         check(all(row["compared"] for row in day["chapters"]),
@@ -96,7 +96,7 @@ def close(screen, society, date):
     with open(os.path.join(society.dir, "samples", "expected.json"), encoding="utf-8") as file:
         expected = json.load(file)
     with screen.step("certificate", "HQ closes the count date, and anyone can verify the result"):
-        run_shown(screen, hq, "days", "close", date, "--dry-run", first=12, last=3)
+        run_shown(screen, hq, "days", "close", date, "--dry-run", first=7)
         day = hq.json("days", "close", date)
         check(all(day[key] == expected[key] for key in KEYS),
               "The count differs from the sample data: %s" % {key: day[key] for key in KEYS})

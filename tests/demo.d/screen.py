@@ -50,6 +50,17 @@ def width_of(text):
                2 if unicodedata.east_asian_width(c) in "WF" else 1 for c in COLOR.sub("", text))
 
 
+def shorten(text, first=None, last=0):
+    """Keep the first and last lines of each paragraph.  A cut across paragraphs would put the rows
+    of one table under the headings of another."""
+    paragraphs = [paragraph.splitlines() for paragraph in text.split("\n\n")]
+    for lines in paragraphs:
+        hidden = len(lines) - first - last if first is not None else 0
+        if hidden > 1:
+            lines[first:first + hidden] = ["... (%d more lines)" % hidden]
+    return "\n\n".join("\n".join(lines) for lines in paragraphs)
+
+
 class Screen:
     def __init__(self):
         self.live = sys.stdout.isatty() and os.environ.get("TERM", "dumb") != "dumb"
@@ -116,11 +127,7 @@ class Screen:
 
     def output(self, text, first=None, last=0):
         """Lines that a command wrote; where they are many, only the first and last ones."""
-        lines = text.splitlines()
-        hidden = len(lines) - first - last if first is not None else 0
-        if hidden > 1:
-            lines[first:first + hidden] = ["... (%d more lines)" % hidden]
-        for shown in lines:
+        for shown in shorten(text, first, last).splitlines():
             for part in self.fit(shown):
                 self.line(part)
 

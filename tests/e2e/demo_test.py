@@ -21,7 +21,7 @@ PARTS = os.path.join(HERE, "..", "demo.d")
 sys.path.insert(0, PARTS)
 
 from federation import BIN, SLOW, Failed, check, main  # noqa: E402
-from screen import read_or_end  # noqa: E402
+from screen import read_or_end, shorten  # noqa: E402
 import society as demo  # noqa: E402
 
 SHORT = ["--chapters", "3", "--members", "500"]
@@ -116,6 +116,15 @@ def test_short_form():
         ending = run.output.rsplit("\n== ", 1)[1]
         check(ending.startswith("Summary\nHQ and 3 chapters synchronized 500 members") and
               ending.endswith("./tests/demo %s --stay\n" % " ".join(SHORT)), ending)
+
+
+def test_a_cut_keeps_tables_apart():
+    """As in days show, a table of dues follows a table of counts."""
+    counts = ["CHAPTER INDIVIDUALS", *("c%d 10" % number for number in range(86))]
+    dues = ["CHAPTER EUR", *("c%d 12.50" % number for number in range(60))]
+    shown = shorten("\n".join(["open", "", *counts, "", *dues, ""]), first=3, last=1).splitlines()
+    check(shown == ["open", "", *counts[:3], "... (83 more lines)", counts[-1], "",
+                    *dues[:3], "... (57 more lines)", dues[-1]], shown)
 
 
 def test_interrupted():
@@ -309,4 +318,5 @@ def test_taken_ports():
 if __name__ == "__main__":
     main(test_short_form, test_interrupted, test_stay, test_false_claims, test_a_daemon_is_killed,
          test_a_node_cannot_go_on, test_too_few_descriptors, test_options, test_taken_ports,
-         test_the_log_is_shown_only_on_failure, test_a_prompt_and_progress_on_a_terminal)
+         test_the_log_is_shown_only_on_failure, test_a_prompt_and_progress_on_a_terminal,
+         test_a_cut_keeps_tables_apart)
