@@ -40,15 +40,15 @@ install(DIRECTORY web/page/ DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd/web)
 configure_file(chapterd-web.service.in chapterd-web.service @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd-web.service DESTINATION lib/systemd/system)
 
-# The web UI serves the guides, so that they can be read offline.
-set(guides guide hq own-tool terminal web)
+# The web UI serves the guides, so that they can be read offline.  They are converted from the
+# copies that the target "pages" makes, which include each command's options.
 set(guides_dir ${PROJECT_BINARY_DIR}/share/chapterd/guides)
-list(TRANSFORM guides REPLACE "(.+)" "${CMAKE_CURRENT_SOURCE_DIR}/doc/\\1.md")
-file(GLOB pictures doc/*.png web/*.png)
 add_custom_command(OUTPUT ${guides_dir}/guide.html
+    COMMAND ${CMAKE_COMMAND} -E rm -rf ${guides_dir}
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/web/guides.py ${CHAPTERD_LOWDOWN}
-        ${guides_dir} ${guides}
-    DEPENDS web/guides.py ${guides} ${pictures} VERBATIM)
+        ${guides_dir} ${copies}
+    DEPENDS web/guides.py ${copies} COMMENT "Converting the guides" VERBATIM)
+add_dependencies(chapterctl pages)
 target_sources(chapterctl PRIVATE ${guides_dir}/guide.html)
 install(DIRECTORY ${guides_dir} DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd)
 

@@ -1,16 +1,19 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MPL-2.0
-"""Convert guides from Markdown to the pages that the web UI serves, and copy their pictures.
+"""Convert the Markdown pages to the guides that the web UI serves, and copy their pictures.
 
-The pages lie side by side.  A link to any other file of the project is replaced by its text.
+The input is the copies that daemon/package/pages.py makes.  The output has no folders, so no two
+files may have the same name.
 """
 import argparse
+import html
 import re
 import shutil
 import subprocess
 from pathlib import Path
 
-RELATIVE_LINK = re.compile(r"(!?)\[([^\[\]]+)\]\(([^()\s:#]+)(#[^()\s]*)?\)")
+RELATIVE_LINK = re.compile(r'(<a href|<img src)="([^":#]+)(?=["#])')
+HEADING = re.compile(r"<(h[1-6])[^>]*>(.*?)</\1>")
 PAGE = """<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -25,35 +28,58 @@ PAGE = """<!doctype html>
 """
 
 
-def convert(guide: Path, guides: list[Path], output: Path, lowdown: str) -> str:
-    def relink(link: re.Match[str]) -> str:
-        target = (guide.parent / link[3]).resolve()
-        if link[1]:
-            shutil.copyfile(target, output / target.name)
-            return f"![{link[2]}]({target.name})"
-        return f"[{link[2]}]({target.stem}.html{link[4] or ''})" if target in guides else link[2]
+def served_name(file: Path) -> str:
+    return f"{file.stem}.html" if file.suffix == ".md" else file.name
 
-    text = RELATIVE_LINK.sub(relink, guide.read_text("utf-8"))
+
+def name_headings(body: str) -> str:
+    """Give the headings the anchors that code hosts give them.  lowdown has other rules."""
+    taken: set[str] = set()
+
+    def name(heading: re.Match[str]) -> str:
+        text = html.unescape(re.sub(r"<[^>]*>", "", heading[2]))
+        anchor = first = re.sub(r"[^\w -]", "", text.lower()).replace(" ", "-")
+        repeats = 0
+        while anchor in taken:
+            repeats += 1
+            anchor = f"{first}-{repeats}"
+        taken.add(anchor)
+        return f'<{heading[1]} id="{anchor}">{heading[2]}</{heading[1]}>'
+
+    return HEADING.sub(name, body)
+
+
+def convert(guide: Path, lowdown: str) -> str:
+    text = guide.read_text("utf-8")
     text = text[text.index("# "):]  # without the comment that names the license
     body = subprocess.run(
         [lowdown, "-thtml", "--out-no-smarty", "--parse-no-autolink"],
         input=text, stdout=subprocess.PIPE, encoding="utf-8", check=True).stdout
+    body = RELATIVE_LINK.sub(lambda link: f'{link[1]}="{served_name(Path(link[2]))}', body)
     body = body.replace("<table>", '<table tabindex="0">')  # a wide one scrolls
-    return PAGE.format(title=text.splitlines()[0].removeprefix("# "), body=body)
+    # In a table, code must escape a vertical bar.  lowdown keeps the backslash.
+    body = re.sub(r"<td.*</td>", lambda cell: cell[0].replace(r"\|", "|"), body)
+    # The server's Content-Security-Policy forbids style attributes.
+    body = re.sub(r'(<t[hd]) style="text-align: (\w+)"', r'\1 class="align-\2"', body)
+    return PAGE.format(title=text.splitlines()[0].removeprefix("# "), body=name_headings(body))
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("lowdown", help="the lowdown program")
-    parser.add_argument("output", type=Path, help="the directory to write to")
-    parser.add_argument("guides", type=Path, nargs="+")
+    parser.add_argument("output", type=Path, help="the directory to create")
+    parser.add_argument("files", type=Path, nargs="+", help="pages and pictures")
     arguments = parser.parse_args()
-    guides = [guide.resolve() for guide in arguments.guides]
 
-    arguments.output.mkdir(parents=True, exist_ok=True)
-    for guide in guides:
-        page = convert(guide, guides, arguments.output, arguments.lowdown)
-        (arguments.output / f"{guide.stem}.html").write_text(page, "utf-8")
+    arguments.output.mkdir(parents=True)
+    for file in arguments.files:
+        served = arguments.output / served_name(file)
+        if served.exists():
+            parser.error(f"{file}: another file is already served as {served.name}")
+        if file.suffix == ".md":
+            served.write_text(convert(file, arguments.lowdown), "utf-8")
+        elif file.suffix in (".png", ".svg"):
+            shutil.copyfile(file, served)
 
 
 if __name__ == "__main__":

@@ -57,7 +57,7 @@ PATTERN = make_pattern(quotes_columns=False)
 
 # Report each finding as an error in the browser's log, which outlasts the page.
 WATCH = """(() => {
-if (/^.(hq|own-tool|terminal|web)[.]html$/.test(location.pathname)) {
+if (/^.(?!(guide|index)[.]html).+[.]html$/.test(location.pathname)) {
     return; /* a manual that explains commands */
 }
 const pattern = new RegExp(%s);

@@ -6,7 +6,7 @@ import os
 import shutil
 
 from browser import browser_of, run
-from federation import Federation, check, wait_until
+from federation import BIN, Federation, check, wait_until
 from page_server import page_of
 
 PRIVATE = {"phone": "+33 1 23 45 67 89", "notes": "Two\nlines", "Team": "Choir"}
@@ -127,6 +127,15 @@ def check_guide_links(browser):
         check(all(x.get_property("naturalWidth") for x in browser.all("img")), "a picture")
     browser.driver.get("http://%s/guide.html" % browser.host)
     browser.fits("guide")
+    browser.driver.get("http://%s/terminal.html" % browser.host)
+    browser.press("members merge")
+    browser.sees(":target", "members merge")
+    browser.resize(360)
+    for name in os.listdir(os.path.join(BIN, "../share/chapterd/guides")):
+        if name.endswith(".html"):
+            browser.driver.get("http://%s/%s" % (browser.host, name))
+            width = browser.driver.execute_script("return document.documentElement.scrollWidth")
+            check(width <= 360, "%s is %d pixels wide on a phone" % (name, width))
 
 
 def download_backup(node, browser):
