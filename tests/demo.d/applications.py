@@ -37,3 +37,4 @@ def play(screen, society):
               "Québec can see the applicants' addresses.")
         screen.say("HQ has both answers. France is Ana's home, so only France is billed for her."
                    " Québec has not received the names.")
+        screen.tell("Two people joined at HQ and applied to chapters, which approved or declined.")

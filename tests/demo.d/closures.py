@@ -74,6 +74,7 @@ def merge(screen, society, lyon, total):
                      pause=0.1)
         wait_for_hq(screen, society)
         finish(screen, society, lyon, france, total)
+        screen.tell("Lyon merged with France. No member was lost or counted twice.")
 
 
 def dissolve(screen, society, montreal, total):
@@ -86,6 +87,7 @@ def dissolve(screen, society, montreal, total):
         finish(screen, society, montreal, quebec, total)
         screen.say("All %d remaining nodes have confirmed the purge of Montréal's records." % (
             len(society.running())))
+        screen.tell("Montréal closed and lost its computer. HQ moved its members to Québec.")
 
 
 def count_by_region(screen, society, expected):
@@ -96,6 +98,7 @@ def count_by_region(screen, society, expected):
         check(found == expected, "HQ counts %s, but its chapters had %s." % (found, expected))
         screen.say("The subtotals of the %s are the same as before both changes. HQ's direct"
                    " members are in no region." % plural(len(found.keys() - {None}), "region"))
+        screen.tell("Each region has as many members as before these two changes.")
 
 
 def play(screen, society):
@@ -108,6 +111,7 @@ def play(screen, society):
             regions[society.nodes[row["key"]].region] += row["memberships"]
         total = sum(regions.values())
         screen.say("With Lyon and Montréal, the federation has %s." % plural(total, "membership"))
+        screen.tell("Lyon and Montréal joined as new chapters, with %d members each." % MEMBERS)
     merge(screen, society, lyon, total)
     dissolve(screen, society, montreal, total)
     count_by_region(screen, society, dict(regions))

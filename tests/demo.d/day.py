@@ -51,6 +51,7 @@ def enroll_students(screen, society):
             students.append(member["id"])
             quebec.ctl("members", "edit", member["id"], "member_class=student")
         screen.say("Québec puts %d of its members in that class." % STUDENTS)
+        screen.tell("HQ added a class for students, who pay less. Québec has %d of them." % STUDENTS)
 
 
 def declare(screen, society, date):
@@ -63,6 +64,7 @@ def declare(screen, society, date):
         france.ctl("members", "edit", zoe["id"], "expires=%s" % eve)
         screen.say("Zoé's membership, added above, is set to expire the day before the count date.")
         agree(screen, society)
+        screen.tell("HQ chose %s as the count date for dues and an election." % date)
     return zoe["id"]
 
 
@@ -80,6 +82,8 @@ def pass_midnight(screen, society, date, midnight, zoe):
         screen.say("%s switched off: %s" % (plural(len(off), "chapter stays", "chapters stay"),
                                             " ".join(node.code for node in off)))
         signed(society, date, off)
+        screen.tell("The demo moved the clocks to that date. %s offline at midnight." % (
+            plural(len(off), "chapter was", "chapters were")))
         society.nodes["fr"].ctl("members", "edit", zoe, "status=active", "expires=2099-12-31")
         screen.say("Zoé renews after midnight, which is too late for this count date.")
         run_shown(screen, society.hq, "days", "show", date, first=7)
@@ -89,6 +93,7 @@ def pass_midnight(screen, society, date, midnight, zoe):
               "HQ could not match a signed count with its own records.")
         screen.say("Every chapter is online again. All %d signed member counts (tallies) have arrived,"
                    " and each matches HQ's records." % len(day["chapters"]))
+        screen.tell("Once online, every chapter signed its count. All counts match HQ's records.")
 
 
 def close(screen, society, date):
@@ -112,13 +117,16 @@ def close(screen, society, date):
             check(status == 0 and str(expected["memberships"]) in output,
                   "The certificate was not accepted, or it shows the wrong count.")
         screen.say("Two independent programs confirm that the certificate is valid.")
-        run_shown(screen, quebec, "dues", date, "qc")
+        screen.tell("HQ made the count final. Two independent programs verified its certificate.")
+        screen.tell("Québec (qc) looks at its bill:")
+        run_shown(screen, quebec, "dues", date, "qc", excerpt=str)
         check(quebec.json("dues", date) == hq.json("dues", date), "Québec and HQ compute different dues.")
         others = expected["by_chapter"]["qc"] - STUDENTS
         check(quebec.json("dues", date, "qc")["total"] == STUDENTS * STUDENT_RATE + others * RATE,
               "Québec's dues differ from the sample data.")
         screen.say("Québec pays for %d students and %s. HQ computes the same amount." % (
             STUDENTS, plural(others, "other member")))
+        screen.tell("HQ computes the same amount from its own copy.")
     with screen.step("voters", "HQ lists the voters of all chapters"):
         voters = hq.json("roll", "export", date, "--all", "--kind", "individual")
         check(len(voters) == expected["persons"] - STUDENTS,
@@ -127,6 +135,8 @@ def close(screen, society, date):
         screen.say("roll export --all lists %s. The students are left out, and %s in two chapters"
                    " listed once." % (plural(len(voters), "voter"),
                                       plural(expected["shared"], "person", "people")))
+        screen.tell("HQ listed the %s, each person once. Students have no vote." % (
+            plural(len(voters), "voter")))
 
 
 def back_up(screen, society):
@@ -136,11 +146,13 @@ def back_up(screen, society):
                                          "hq-restored"])
         check(status == 0, "HQ's backup cannot be restored:\n" + errors)
         screen.say("The backup was restored into an empty directory, as a test.")
+        screen.tell("HQ made a backup, and the demo restored it as a test.")
 
 
 def play(screen, society):
     midnight = (time.time() // DAY_SECONDS + 8) * DAY_SECONDS
     date = time.strftime("%Y-%m-%d", time.gmtime(midnight))
+    screen.part("HQ bills the chapters")
     enroll_students(screen, society)
     zoe = declare(screen, society, date)
     pass_midnight(screen, society, date, midnight, zoe)

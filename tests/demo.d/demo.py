@@ -4,6 +4,7 @@
 import argparse
 import contextlib
 import os
+import shlex
 import signal
 import subprocess
 import sys
@@ -51,6 +52,8 @@ def read_options(chapters):
                         help="number of active individual members in total (default: 28,000)")
     parser.add_argument("--stay", action="store_true",
                         help="keep the federation running until Ctrl-C, and show commands to try")
+    parser.add_argument("--verbose", action="store_true",
+                        help="show each step's commands and their output, and how long it took")
     parser.add_argument("--bin", help=argparse.SUPPRESS)  # without it only options are checked
     parser.add_argument("--step", type=timed_step, action="append", default=[],
                         help=argparse.SUPPRESS)
@@ -64,6 +67,14 @@ def read_options(chapters):
     return options
 
 
+def introduce(screen, options):
+    screen.part("A federation on this machine")
+    screen.tell("An association has a headquarters (HQ) and %d chapters. Each of them runs a node:"
+                " a chapterd daemon with its own membership database. The nodes keep each other up"
+                " to date, and together they form a federation. The demo starts all of them here,"
+                " and checks every result." % options.chapters)
+
+
 def show_measurements(screen, figures, begun):
     screen.heading("Measured on this machine")
     for figure in figures:
@@ -75,9 +86,10 @@ def show_measurements(screen, figures, begun):
 
 
 def show_summary(screen, options):
-    screen.heading("Summary")
-    screen.say("HQ and %d chapters synchronized %s, and every check passed." % (
-        options.chapters, plural(options.members, "member")))
+    with screen.shown():
+        screen.heading("Summary")
+        screen.say("HQ and %d chapters synchronized %s, and every check passed." % (
+            options.chapters, plural(options.members, "member")))
     for text in ("Each chapter imported its own list, and all copies were verified.",
                  "Edits arrived while HQ was down, and an offline chapter caught up.",
                  "Only a member's chapter and HQ stored the e-mail address.",
@@ -88,19 +100,24 @@ def show_summary(screen, options):
 
 
 def show_next_steps(screen):
+    screen.part("Explore")
+    screen.tell("To see every command and its output, run the demo again with --verbose.")
+    screen.tell("To try your own spreadsheet, follow the steps in README.md.")
     screen.line()
-    screen.say("To open the web UI, run this smaller demo and follow a link that it prints:")
-    screen.line("  ./tests/demo --chapters 3 --members 500 --stay")
+    with screen.shown():
+        screen.say("To open the web UI, run this smaller demo and follow a link that it prints:")
+        screen.line("  ./tests/demo --chapters 3 --members 500 --stay")
 
 
 def stay(screen, society):
-    with contextlib.suppress(Interrupted):
+    with screen.shown(), contextlib.suppress(Interrupted):
         show_what_to_try(screen, society)
         show_pages(screen, society)
         while True:
             time.sleep(1)
     on_signals(interrupt)
-    screen.line()
+    with screen.shown():
+        screen.line()
 
 
 def show_pages(screen, society):
@@ -117,23 +134,25 @@ def show_pages(screen, society):
 
 def show_what_to_try(screen, society):
     screen.heading("The federation runs until you press Ctrl-C. Try this in another terminal")
-    for text in ("export PATH=%s:$PATH" % os.path.dirname(society.chapterctl),
-                 "cd %s" % society.dir,
-                 "chapterctl -s hq/control.sock status -v | less",
-                 "chapterctl -s qc/control.sock log -f",
+    for text in ("export PATH=%s:$PATH" % shlex.quote(os.path.dirname(society.chapterctl)),
+                 "cd %s" % shlex.quote(society.dir),
+                 "chapterctl -s hq/control.sock status",
                  "chapterctl -s fr/control.sock members add name=Zoé country=FR",
                  "chapterctl -s hq/control.sock members list --search Zoé",
                  "chapterctl -s lu/control.sock members list --search Zoé   # cannot see names",
                  "chapterctl -s lu/control.sock counts --by country",
-                 "chapterctl -s qc/control.sock explain lu"):
+                 "chapterctl -s qc/control.sock explain lu",
+                 "chapterctl -s qc/control.sock log -f   # runs until Ctrl-C"):
         screen.line("  " + text)
 
 
 def report_failure(screen, society, text):
     findings = society.post_mortem()
-    screen.heading("FAILED")
-    for line in (text.rstrip(), "", *findings):
-        screen.line(line)
+    screen.show_held()
+    with screen.shown():
+        screen.heading("FAILED")
+        for line in (text.rstrip(), "", *findings):
+            screen.line(line)
 
 
 def play(screen, options, chapters):
@@ -141,6 +160,7 @@ def play(screen, options, chapters):
     begun = time.monotonic()
     with Society(options.bin, chapters[:options.chapters], options.patience) as society:
         try:
+            introduce(screen, options)
             figures = first_act.play(screen, society, options)
             figures += second_act.play(screen, society)
             day.play(screen, society)
@@ -154,8 +174,9 @@ def play(screen, options, chapters):
                 show_summary(screen, options)
                 stay(screen, society)
             screen.heading("Cleaning up")
-            screen.say("Stopped %s cleanly. None logged an error." % (
-                plural(society.stop_all(), "daemon")))
+            stopped = plural(society.stop_all(), "daemon")
+            with screen.shown():
+                screen.say("Stopped %s cleanly. None logged an error." % stopped)
             screen.line("Removing %s" % society.dir)
             on_signals(signal.SIG_IGN)
             if not options.stay:
@@ -164,7 +185,7 @@ def play(screen, options, chapters):
             return True
         except (Interrupted, BrokenPipeError):
             on_signals(signal.SIG_IGN)
-            with contextlib.suppress(OSError):
+            with screen.shown(), contextlib.suppress(OSError):
                 screen.line("Stopping all processes and removing %s" % society.dir)
             raise
         except Exception as error:
@@ -179,13 +200,13 @@ def main():
     options = read_options(chapters)
     if options.bin is None:
         return
-    screen = Screen()
+    screen = Screen(options.verbose)
     screen.steps = options.step
     on_signals(interrupt)
     try:
         sys.exit(0 if play(screen, options, chapters) else 1)
     except Interrupted as interrupted:
-        with contextlib.suppress(OSError):
+        with screen.shown(), contextlib.suppress(OSError):
             screen.line("Interrupted. All processes have been stopped and all files removed.")
         sys.exit(128 + interrupted.args[0])
     except BrokenPipeError:  # whoever read this has seen enough

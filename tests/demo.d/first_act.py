@@ -29,12 +29,15 @@ def show(screen, argv, output, **parts):
     screen.output(output, **parts)
 
 
-def run_shown(screen, node, *args, **parts):
-    """A command at a node, as its operator would see it."""
+def run_shown(screen, node, *args, excerpt=None, **parts):
+    """A command at a node, as its operator would see it.  excerpt(output) returns the part that
+    is shown even without --verbose."""
     status, output = screen.run(node.society.begin, node.argv(*args))
     show(screen, node.argv(*args), output, **parts)
     check(status == 0, "chapterctl %s at %s failed with exit code %d." % (
         " ".join(args), node.code, status))
+    if excerpt is not None:
+        screen.quote(node.argv(*args), excerpt(output))
 
 
 def make_samples(screen, society, options):
@@ -59,12 +62,15 @@ def make_samples(screen, society, options):
         nodes = len(society.nodes)
         society.check_room(nodes * (NODE_BYTES + MEMBER_BYTES * sum(expected["rows"].values())))
         need_descriptors(DESCRIPTORS[0] + DESCRIPTORS[1] * nodes)
+        screen.tell("The demo made up %s, including some former members." % (
+            plural(sum(expected["rows"].values()), "member record")))
     return expected
 
 
 def found(screen, society):
     with screen.step("headquarters", "Setting up headquarters"):
         society.found(lambda argv, output: show(screen, argv, output))
+        screen.tell("HQ founded the federation.")
 
 
 def join_all(screen, society):
@@ -89,6 +95,8 @@ def join_all(screen, society):
                      lambda done: screen.progress("in sync", done, len(chapters)))
         screen.say("The other chapters joined in the same way. %d daemons are running, and each"
                    " has the list of chapters." % len(society.running()))
+        screen.tell("%d chapters joined by invitation, %d of them as if from behind a firewall." % (
+            len(chapters), len(chapters) - listening))
     return time.monotonic()
 
 
@@ -123,6 +131,7 @@ def import_all(screen, society, expected):
             wanted, added, rejected))
         screen.say("The other %d nodes imported %s and rejected none." % (
             len(rest), plural(added, "member")))
+        screen.tell("Each node imported its own members from a CSV file. No row was rejected.")
 
 
 def agree(screen, society, all_joined):
@@ -132,6 +141,8 @@ def agree(screen, society, all_joined):
         society.agreement(nodes, lambda done: screen.progress("in sync", done, len(nodes)))
         seconds = time.monotonic() - all_joined
         screen.say("All %d nodes have every change, %.1f s after the last chapter joined." % (
+            len(nodes), seconds))
+        screen.tell("All %d nodes were in sync %.1f s after the last chapter joined." % (
             len(nodes), seconds))
     return seconds
 
@@ -164,6 +175,7 @@ def prove(screen, society):
                      lambda done: screen.progress("verifying", done, len(nodes)))
         screen.say("On every node, chapterctl verify --deep recomputed the digests from the stored"
                    " records and found no difference.")
+        screen.tell("Checksums confirm that every node has every chapter's changes.")
 
 
 def has_names(hq):
@@ -180,7 +192,10 @@ def count(screen, society, expected):
                      "all %d chapters to be current at HQ" % chapters, 60, 0.2)
         society.wait(lambda: has_names(hq), "HQ to receive and count all names", 60, 0.2)
         run_shown(screen, hq, "counts", "--by", "kind")
-        run_shown(screen, hq, "counts", "--by", "country", first=5 + COUNTRIES_SHOWN)
+        run_shown(screen, hq, "counts", "--by", "country", first=1 + COUNTRIES_SHOWN)
+        screen.part("HQ counts the members")
+        screen.tell("HQ needs no reports from the chapters, because it has a copy of each list.")
+        run_shown(screen, hq, "counts", "--by", "region", excerpt=str)
         totals = hq.json("counts")
         for key in ("memberships", "individuals", "organizations", "affiliates", "countries",
                     "persons"):
@@ -196,6 +211,9 @@ def count(screen, society, expected):
         screen.say("%s in two chapters." % (
             plural(totals["individuals"] - totals["persons"], "person is", "people are")))
         screen.say("The totals and all %d subtotals match the sample data." % rows)
+        screen.tell("The last row is HQ's direct members. %s in two chapters." % (
+            plural(totals["individuals"] - totals["persons"], "person is", "people are")))
+        screen.tell("The totals match the made-up lists, also by chapter, country and kind.")
 
 
 def status(screen, society):
@@ -219,11 +237,14 @@ def cost(screen, society):
             seconds_text(time.monotonic() - begun), percent(share)))
         screen.say("They hold %s of private memory (RssAnon), of which HQ holds %s." % (
             size_text(memory), size_text(society.hq.private_memory())))
+        screen.tell("The %d idle nodes together use %s of a CPU core and %s of memory." % (
+            len(nodes), percent(share), size_text(memory)))
     return share, memory
 
 
 def play(screen, society, options):
     """What was measured."""
+    screen.part("The chapters join")
     expected = make_samples(screen, society, options)
     found(screen, society)
     all_joined = join_all(screen, society)
@@ -232,6 +253,7 @@ def play(screen, society, options):
     prove(screen, society)
     status(screen, society)
     count(screen, society, expected)
+    screen.part("The federation at work")
     share, memory = cost(screen, society)
     return [Figure("From the last join until all are in sync", seconds_text(agreed)),
             Figure("Share of one core used by all idle daemons", percent(share)),

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: MPL-2.0
 """What the demo prints: headings with the time that each step took, commands and their output,
-progress.  Off a terminal no line is drawn twice, and long work says so every few seconds."""
+progress.  Off a terminal no line is drawn twice, and long work says so every few seconds.
+
+Without --verbose, all of that is held back, and is printed only for a step that fails.  The reader
+then sees what part(), tell() and quote() print, and whatever is printed inside shown()."""
 
 import contextlib
 import fcntl
@@ -62,25 +65,35 @@ def shorten(text, first=None, last=0):
 
 
 class Screen:
-    def __init__(self):
+    def __init__(self, verbose):
+        self.verbose = verbose
+        self.showing = verbose
+        self.held = []  # the lines since the last heading that were not shown
         self.live = sys.stdout.isatty() and os.environ.get("TERM", "dumb") != "dumb"
         self.bold = ("\033[1m", "\033[0m") if self.live and not os.environ.get("NO_COLOR") \
             else ("", "")
         self.width = min(shutil.get_terminal_size((80, 24)).columns, WIDTH_MAX)
+        self.wraps = self.live or not verbose
         self.steps = []  # (name, seconds)
         self.drawn = False
         self.said_at = 0.0
 
     def line(self, text=""):
+        if not self.showing:
+            self.held.append(text)
+            return
         self.clear()
         print(text, flush=True)
 
     def say(self, text):
         """Prose, wrapped to the width of the terminal."""
-        for part in textwrap.wrap(text, self.width - 1) if self.live else [text]:
+        for part in textwrap.wrap(text, self.width - 1) if self.wraps else [text]:
             self.line(part)
 
     def heading(self, text):
+        if not self.showing:
+            self.held = []
+            self.draw(text + " ...")
         self.line()
         self.line("%s== %s%s" % (self.bold[0], text, self.bold[1]))
 
@@ -93,18 +106,59 @@ class Screen:
         self.clear()
         self.steps.append((name, time.monotonic() - begun))
 
+    # --- without --verbose ----------------------------------------------------------------------
+
+    @contextlib.contextmanager
+    def shown(self):
+        """Print the enclosed output with or without --verbose."""
+        before, self.showing = self.showing, True
+        try:
+            yield
+        finally:
+            self.showing = before
+
+    def part(self, text):
+        """Print the heading of several steps."""
+        if not self.verbose:
+            with self.shown():
+                self.heading(text)
+
+    def tell(self, text):
+        """Print a step's result in plain words."""
+        if not self.verbose:
+            with self.shown():
+                self.say(text)
+
+    def quote(self, argv, output):
+        """Print a command and its output, set off from the steps."""
+        if not self.verbose:
+            with self.shown():
+                self.line()
+                self.command(argv)
+                self.output(output.rstrip())
+                self.line()
+
+    def show_held(self):
+        with self.shown():
+            for text in self.held:
+                self.line(text)
+
     # --- progress -------------------------------------------------------------------------------
 
     def progress(self, text, done, total):
         if not self.live:
-            if done < total and time.monotonic() - self.said_at >= QUIET_SECONDS:
+            if self.verbose and done < total and time.monotonic() - self.said_at >= QUIET_SECONDS:
                 self.said_at = time.monotonic()
                 self.line("%s: %d of %d" % (text, done, total))
             return
         full = BAR_WIDTH * done // max(total, 1)
-        shown = "%s  [%s%s] %d of %d" % (text, "#" * full, "." * (BAR_WIDTH - full), done, total)
-        print("\r" + shown[:self.width - 1] + "\033[K", end="", flush=True)
-        self.drawn = True
+        self.draw("%s  [%s%s] %d of %d" % (text, "#" * full, "." * (BAR_WIDTH - full), done, total))
+
+    def draw(self, text):
+        """On a terminal, print a line that the next one replaces."""
+        if self.live:
+            print("\r" + text[:self.width - 1] + "\033[K", end="", flush=True)
+            self.drawn = True
 
     def clear(self):
         if self.drawn:
@@ -133,7 +187,7 @@ class Screen:
 
     def fit(self, text):
         """The lines that a long one takes: a terminal would break it within a word."""
-        if not self.live or width_of(text.rstrip()) <= self.width:
+        if not self.wraps or width_of(text.rstrip()) <= self.width:
             return [text.rstrip()]
         return textwrap.wrap(text, self.width - 1, subsequent_indent="    ",
                              break_on_hyphens=False)

@@ -47,6 +47,8 @@ def who_leaves(screen, society, board):
                      for terms in (leaving, board))
     screen.say("The IETF appoints %s, and %s on %s." % (
         plural(seats, "trustee"), plural(ending, "of them leaves", "of them leave"), last_day))
+    screen.tell("The nodes recorded their officers. %s on %s." % (
+        plural(len(leaving), "board term ends", "board terms end"), last_day))
 
 
 def funding(screen, society, income):
@@ -57,6 +59,7 @@ def funding(screen, society, income):
     check(all(row["amount"] is None for row in society.nodes["fr"].json("funding")["rows"]),
           "France can see the amounts, but only HQ should.")
     screen.say("Chapters can see the sources of income, but not the amounts.")
+    screen.tell("HQ recorded its income. Chapters see the sources, but not the amounts.")
 
 
 def health(screen, society):
@@ -69,9 +72,11 @@ def health(screen, society):
     check(lu.json("health") == society.hq.json("health"),
           "Luxembourg and HQ show different health reports.")
     screen.say("Luxembourg is at risk because it has no treasurer. It sees the same report as HQ.")
+    screen.tell("HQ's health report flags Luxembourg, which has no treasurer.")
 
 
 def play(screen, society):
+    screen.part("Running the association")
     samples = enter(screen, society)
     who_leaves(screen, society, samples["offices"]["hq"])
     funding(screen, society, samples["income"])

@@ -4,6 +4,7 @@
 import csv
 import json
 import os
+import re
 import signal
 import statistics
 import time
@@ -50,6 +51,8 @@ def edits_travel(screen, society):
             screen.line("  %-32s %8s   (%s to %s)" % (
                 what, seconds_text(statistics.median(times)), seconds_text(min(times)),
                 seconds_text(max(times))))
+        screen.tell("An edit in France typically reached all %d nodes in %s." % (
+            len(nodes), seconds_text(statistics.median(everywhere))))
         writer.close()
     return statistics.median(everywhere), watch, member
 
@@ -81,7 +84,9 @@ def without_hq(screen, society, watch, member):
         screen.say("An edit in Québec, which accepts no incoming connections, reached all chapters"
                    " in %s." % seconds_text(max(seen.values())))
         run_shown(screen, quebec, "explain", "hq")
+        screen.tell("The demo killed HQ's daemon. Edits still reached all %d chapters." % len(seen))
         hq_returns(screen, hq, {member: ("LU", "lb"), other: ("BE", "nl")})
+        screen.tell("HQ was restarted and received the edits that it had missed.")
 
 
 def hq_returns(screen, hq, edited):
@@ -140,8 +145,16 @@ def catch_up(screen, society):
         screen.say("%s renewed %s. The %d running nodes were in sync after %.1f s." % (
             plural(len(work), "chapter"), plural(missed, "membership"), len(nodes),
             time.monotonic() - begun))
-        run_shown(screen, dialler(society, "lu"), "explain", "lu")
+        screen.tell("Luxembourg was switched off. Meanwhile, other chapters renewed %s." % (
+            plural(missed, "member")))
+        screen.tell("Another chapter asks what is wrong with Luxembourg (lu):")
+        run_shown(screen, dialler(society, "lu"), "explain", "lu", excerpt=without_advice)
         come_back(screen, society, luxembourg, missed)
+
+
+def without_advice(explanation):
+    """Cut before the advice, whose commands are for the machine of the offline chapter."""
+    return re.split(r"(?m)^.*next:", explanation)[0]
 
 
 def dialler(society, code):
@@ -175,6 +188,9 @@ def come_back(screen, society, luxembourg, missed):
     screen.say("Luxembourg was restarted and was in sync %.2f s later. All digests match." % seconds)
     screen.say("It fetched %s of changes (%d bytes per change). In total, it received %s and sent %s." % (
         size_text(fetched), fetched / missed, size_text(received), size_text(sent)))
+    screen.tell("Luxembourg was switched on again, and caught up in %s." % seconds_text(seconds))
+    screen.tell("It downloaded %s for the %s that it had missed." % (
+        size_text(received), plural(missed, "change")))
 
 
 def privacy(screen, society):
@@ -197,6 +213,7 @@ def privacy(screen, society):
             screen.line("  %-11s searched %s, %s" % (
                 node.place, size_text(searched), ("found in " + " ".join(found)) if found
                 else "not found"))
+        screen.tell("A French member's e-mail address reached HQ, but not Luxembourg.")
 
 
 def agree_again(screen, society):
@@ -204,12 +221,14 @@ def agree_again(screen, society):
     with screen.step("sync again", "Checking the nodes after these outages"):
         society.agreement(nodes, lambda done: screen.progress("in sync", done, len(nodes)))
         screen.say("All %d nodes are in sync again." % len(nodes))
+        screen.tell("All %d nodes are in sync again." % len(nodes))
 
 
 def play(screen, society):
     """What was measured."""
     everywhere, watch, member = edits_travel(screen, society)
     without_hq(screen, society, watch, member)
+    screen.part("A chapter goes offline and catches up")
     catch_up(screen, society)
     privacy(screen, society)
     agree_again(screen, society)

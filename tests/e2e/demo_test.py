@@ -4,8 +4,10 @@ but the logs of a failure."""
 
 import contextlib
 import http.client
+import math
 import os
 import pty
+import re
 import resource
 import shutil
 import signal
@@ -21,7 +23,7 @@ PARTS = os.path.join(HERE, "..", "demo.d")
 sys.path.insert(0, PARTS)
 
 from federation import BIN, SLOW, Failed, check, main  # noqa: E402
-from screen import read_or_end, shorten  # noqa: E402
+from screen import read_or_end, shorten, width_of  # noqa: E402
 import society as demo  # noqa: E402
 
 SHORT = ["--chapters", "3", "--members", "500"]
@@ -49,15 +51,37 @@ CLAIMS = (
     "The backup was restored into an empty directory",
     "Stopped 4 daemons cleanly. None logged an error",
 )
+COLUMNS, LINES_MAX = 80, 120
+# Runs the script that follows it, and prints each place that calls into society.py.  That module
+# has check(), the waits and the means to ask a node.
+RECORDER = """
+import os, runpy, sys, threading
+places = set()
+
+def record(frame, event, _):
+    if event == "call" and frame.f_code.co_filename.endswith("/society.py"):
+        folder, name = os.path.split(frame.f_back.f_code.co_filename)
+        if folder.endswith("demo.d") and name != "society.py":
+            places.add("%s:%d %s" % (name, frame.f_back.f_lineno, frame.f_code.co_name))
+
+del sys.argv[0]
+sys.path.insert(0, os.path.dirname(sys.argv[0]))
+sys.setprofile(record)
+threading.setprofile(record)
+try:
+    runpy.run_path(sys.argv[0], run_name="__main__")
+finally:
+    print("== Calls", *places, sep="\\n")
+"""
 
 
 class Run:
     """The demo, in a directory for temporary files of its own."""
 
-    def __init__(self, *args, bin_directory=BIN, **options):
+    def __init__(self, *args, bin_directory=BIN, python=(), **options):
         self.directory = tempfile.TemporaryDirectory(prefix="chapterd-e2e-")
         self.process = subprocess.Popen(
-            [sys.executable, "-B", os.path.join(PARTS, "demo.py"), "--bin",
+            [sys.executable, "-B", *python, os.path.join(PARTS, "demo.py"), "--bin",
              os.path.abspath(bin_directory), *SHORT, *args],
             env={**os.environ, "TMPDIR": self.directory.name}, stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, start_new_session=True,
@@ -107,7 +131,7 @@ class Run:
 
 
 def test_short_form():
-    with Run() as run:
+    with Run("--verbose") as run:
         status = run.end()
         check(status == 0, "exit status %d:\n%s" % (status, run.output))
         for claim in CLAIMS:
@@ -116,6 +140,61 @@ def test_short_form():
         ending = run.output.rsplit("\n== ", 1)[1]
         check(ending.startswith("Summary\nHQ and 3 chapters synchronized 500 members") and
               ending.endswith("./tests/demo %s --stay\n" % " ".join(SHORT)), ending)
+
+
+def check_fits(output):
+    """At full size, more regions and longer numbers add up to six lines.  tests/demo adds one line
+    about the build."""
+    lines = sum(max(1, math.ceil(width_of(line) / COLUMNS)) for line in output.splitlines())
+    check(lines + 6 + 1 <= LINES_MAX, "%d lines:\n%s" % (lines, output))
+    commands = re.findall(r"(?m)^\$ chapterctl -s \S+ (\w+)", output)
+    check(commands == ["counts", "explain", "dues"], output)
+    for text in ("490 distinct people", "Luxembourg: unreachable", "caught up in", "HQ is owed",
+                 "every check passed", "--verbose"):
+        check(text in output, "%r is missing:\n%s" % (text, output))
+    check(not re.search(r"chapterctl (?!-s )", output), "a command names no node:\n" + output)
+    check(output.endswith("./tests/demo %s --stay\n" % " ".join(SHORT)), output)
+
+
+def test_default_output_on_a_terminal():
+    pid, terminal = pty.fork()
+    if pid == 0:
+        os.execve(sys.executable, [sys.executable, "-B", os.path.join(PARTS, "demo.py"), "--bin",
+                                   os.path.abspath(BIN), *SHORT],
+                  {**os.environ, "TERM": "xterm", "COLUMNS": str(COLUMNS)})
+    shown = b"".join(iter(lambda: read_or_end(terminal), b"")).decode().replace("\r\n", "\n")
+    os.close(terminal)
+    check(os.waitpid(pid, 0)[1] == 0, shown)
+    check_fits(re.sub("\r.*\033\\[K", "", shown))  # without the progress, which was erased
+
+
+def test_both_modes_make_the_same_checks():
+    def record(*args):
+        with Run(*args, python=("-c", RECORDER)) as run:
+            check(run.end() == 0, run.output)
+        output, calls = run.output.split("== Calls\n")
+        return output, set(calls.splitlines())
+
+    (output, calls), (_, verbose_calls) = record(), record("--verbose")
+    check(calls == verbose_calls, "only in one mode: %s" % sorted(calls ^ verbose_calls))
+    for name in set(os.listdir(PARTS)) - {"demo.py", "society.py", "__pycache__"}:
+        with open(os.path.join(PARTS, name), encoding="utf-8") as file:
+            for number, line in enumerate(file, 1):
+                check(not line.lstrip().startswith("check(") or
+                      "%s:%d check" % (name, number) in calls, "%s never ran %s" % (name, line))
+    check_fits(output)
+
+
+def test_a_failure_shows_its_step():
+    script = 'case $3 in classes) echo the disk is full; exit 1 ;; esac\nexec %s "$@"'
+    with tempfile.TemporaryDirectory() as directory, \
+            Run(bin_directory=replaced(directory, "chapterctl", script)) as run:
+        check(run.end(keeps_logs=True) == 1, run.output)
+    step, failure = run.output.split("\n== ")[-2:]
+    check(step.startswith("HQ declares a class") and
+          step.endswith("hq/control.sock classes set student=no-vote\nthe disk is full\n") and
+          failure.startswith("FAILED\nchapterctl classes set student=no-vote at hq"), run.output)
+    check("$ chapterd init" not in run.output, "earlier steps are shown too:\n" + run.output)
 
 
 def test_a_cut_keeps_tables_apart():
@@ -133,7 +212,7 @@ def test_interrupted():
                                 ("== Every chapter imports", signal.SIGTERM, True),
                                 ("Killed HQ's daemon", signal.SIGHUP, False),
                                 ("Stopped Luxembourg's", signal.SIGINT, True)):
-        with Run() as run:
+        with Run("--verbose") as run:
             run.until(text)
             check(run.processes(), "something is to be ended")
             run.process.send_signal(number)
@@ -213,7 +292,7 @@ def test_a_node_cannot_go_on():
 
 def test_a_daemon_is_killed():
     """The demo names the daemon and the signal, and keeps the log."""
-    with Run() as run:
+    with Run("--verbose") as run:
         run.until("== Measuring")
         for pid in run.processes():
             with contextlib.suppress(OSError), open("/proc/%s/cmdline" % pid) as command:
@@ -319,4 +398,5 @@ if __name__ == "__main__":
     main(test_short_form, test_interrupted, test_stay, test_false_claims, test_a_daemon_is_killed,
          test_a_node_cannot_go_on, test_too_few_descriptors, test_options, test_taken_ports,
          test_the_log_is_shown_only_on_failure, test_a_prompt_and_progress_on_a_terminal,
-         test_a_cut_keeps_tables_apart)
+         test_a_cut_keeps_tables_apart, test_default_output_on_a_terminal,
+         test_both_modes_make_the_same_checks, test_a_failure_shows_its_step)
