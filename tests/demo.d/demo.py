@@ -139,10 +139,10 @@ def show_what_to_try(screen, society):
                  "chapterctl -s hq/control.sock status",
                  "chapterctl -s fr/control.sock members add name=Zoé country=FR",
                  "chapterctl -s hq/control.sock members list --search Zoé",
-                 "chapterctl -s lu/control.sock members list --search Zoé   # cannot see names",
+                 "chapterctl -s lu/control.sock members list --search Zoé   # only its own",
                  "chapterctl -s lu/control.sock counts --by country",
                  "chapterctl -s qc/control.sock explain lu",
-                 "chapterctl -s qc/control.sock log -f   # runs until Ctrl-C"):
+                 "chapterctl -s qc/control.sock log --chapter fr -n 1 -f   # runs until Ctrl-C"):
         screen.line("  " + text)
 
 

@@ -239,6 +239,9 @@ def test_stay():
             with contextlib.closing(http.client.HTTPConnection(address.netloc)) as page:
                 page.request("GET", "/?" + address.query)
                 check(page.getresponse().status == 303, "the address does not open the page")
+        *lines, follow = re.findall(r"(?m)^  ((?:export|cd|chapterctl) .*)", run.output)
+        pasted = captured(["sh", "-ec", "\n".join([*lines, follow.replace(" -f", "")])])
+        check(pasted.returncode == 0 and "Luxembourg" in pasted.stdout, pasted)
         check(len(run.processes()) == 6, "four daemons and two pages stay")
         run.process.send_signal(signal.SIGINT)
         status = run.end()
