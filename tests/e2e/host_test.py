@@ -117,6 +117,7 @@ def test_bad_input_changes_nothing():
             host.refuses("cannot be the name", "add", token, "--name", name, code=2)
             host.refuses("no chapter named", "remove", name)
         host.refuses("--name", "add", token, code=2)
+        host.refuses("HQ's own web UI", "add", token, "--name", "hq", code=2)
         host.refuses("not valid", "add", token[:-9], code=2)
         host.refuses("either", "add", code=2)
         host.refuses("--secretary", "add", token, "--secretary", "a\nb", code=2)
@@ -159,6 +160,16 @@ def test_add_can_be_repeated():
         host.host("add", other, "--name", "twice", code=1)
         host.host("remove", "twice", "--discard-keys")
         wait_until(lambda: host.states() == {"berlin": "ok", "fr": "ok"}, 60, "both are in sync")
+
+
+def test_a_chapter_keeps_the_name_hq():
+    """The directory of its backups shows that a chapter was already hosted under that name."""
+    with Federation() as f, Host() as host:
+        host.file(BACKUPS + "/hq").mkdir(parents=True)
+        host.host("add", f.invite("fr"), "--name", "hq")
+        check(host.states() == {"hq": "ok"}, host.states())
+        host.host("remove", "hq")
+        host.refuses("HQ's own web UI", "add", f.invite("de"), "--name", "hq", code=2)
 
 
 def test_move_out_loses_nothing():
@@ -244,5 +255,5 @@ if __name__ == "__main__":
     if (os.geteuid() != 0 or not shutil.which("systemd-socket-activate")
             or subprocess.run([*NAMESPACES, "--net", "true"], capture_output=True).returncode != 0):
         skip_all("hosting needs root, namespaces and the package systemd")
-    main(test_bad_input_changes_nothing, test_add_can_be_repeated, test_move_out_loses_nothing,
-         test_move_in_and_restore)
+    main(test_bad_input_changes_nothing, test_add_can_be_repeated,
+         test_a_chapter_keeps_the_name_hq, test_move_out_loses_nothing, test_move_in_and_restore)

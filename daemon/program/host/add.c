@@ -42,12 +42,21 @@ static int choose_name(struct add *add, const char *code)
 {
     const char *name = add->name != NULL ? add->name : code;
 
-    if (hosted_init(name, &add->chapter))
-        return COMMAND_OK;
-    command_error("\"%s\" cannot be the name of a hosted chapter", name);
-    command_remedy("give --name NAME with up to 15 lowercase letters, digits and hyphens. "
-                   "Start with a letter, and do not end with a hyphen.");
-    return COMMAND_USAGE;
+    if (!hosted_init(name, &add->chapter)) {
+        command_error("\"%s\" cannot be the name of a hosted chapter", name);
+        command_remedy("give --name NAME with up to 15 lowercase letters, digits and hyphens. "
+                       "Start with a letter, and do not end with a hyphen.");
+        return COMMAND_USAGE;
+    }
+    /* The proxy sends hq.DOMAIN to HQ's own web UI.  A chapter that already has this name
+     * is behind a proxy that does not, and can still be restored. */
+    if (strcmp(name, "hq") == 0 && !hosted_has(add->chapter.backups, ".")) {
+        command_error("\"hq\" cannot be the name of a hosted chapter, because that address "
+                      "is for HQ's own web UI");
+        command_remedy("give another --name, or leave it out to use the chapter's code");
+        return COMMAND_USAGE;
+    }
+    return COMMAND_OK;
 }
 
 static int read_token(struct add *add)
