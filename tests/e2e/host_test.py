@@ -251,9 +251,33 @@ def test_move_in_and_restore():
     rotation.communicate()
 
 
+def test_hq_is_lost_too():
+    """A chapter that is restored before HQ has recovered names that step, and resumes after it."""
+    with Federation() as f, Host() as host:
+        fr = f.join("fr")
+        backups = {node: os.path.join(f.dir, name) for node, name in ((fr, "fr.b"), (f.hq, "hq.b"))}
+        fr.ctl("backup", backups[fr])
+        fr.add(name="Zoé Durand")
+        wait_until(lambda: "Durand" in f.hq.ctl("members", "list")[1], 60, "HQ has the member")
+        f.hq.ctl("backup", backups[f.hq])
+        for node in backups:
+            node.stop()
+            shutil.rmtree(node.dir)
+        f.daemon("restore", backups[f.hq], "--dir", f.hq.dir)
+        f.hq.start()
+        said = host.host("add", "--backup", backups[fr])
+        check("chapterd recover" in said and host.states() == {"fr": "recovering"}, said)
+        f.hq.stop()
+        f.daemon("recover", "--dir", f.hq.dir, stdin=f.recovery_key)
+        f.hq.start()
+        wait_until(lambda: host.states() == {"fr": "ok"}, 60, "the chapter resumes")
+        check("Durand" in host.host("ctl", "fr", "export"), "the member is lost")
+
+
 if __name__ == "__main__":
     if (os.geteuid() != 0 or not shutil.which("systemd-socket-activate")
             or subprocess.run([*NAMESPACES, "--net", "true"], capture_output=True).returncode != 0):
         skip_all("hosting needs root, namespaces and the package systemd")
     main(test_bad_input_changes_nothing, test_add_can_be_repeated,
-         test_a_chapter_keeps_the_name_hq, test_move_out_loses_nothing, test_move_in_and_restore)
+         test_a_chapter_keeps_the_name_hq, test_move_out_loses_nothing, test_move_in_and_restore,
+         test_hq_is_lost_too)

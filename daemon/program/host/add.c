@@ -209,9 +209,14 @@ static bool start(const struct add *add)
         command_remedy("then run the same command again");
         return false;
     }
-    if (!wait_until(is_in_sync, add))
+    if (!wait_until(is_in_sync, add)) {
         command_note("The node is not in sync yet. To see why: chapterd host ctl %s status",
                      chapter->name);
+        /* The chapter cannot tell an HQ that is recovering from one that is unreachable. */
+        if (add->restore.file != NULL)
+            command_remedy("if HQ was lost too, restore it and run chapterd recover before you "
+                           "add more chapters. This one then resumes by itself.");
+    }
     command_print("%s is running at %s and will start at boot.", chapter->name, add->address);
     return true;
 }
