@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
-"""The web UI behind real nginx and Caddy, with the configurations in client/doc/web.md.
+"""The web UI behind real nginx and Caddy, with the configurations in client/doc/web.md and
+daemon/doc/hosting.md.
 
 Only paths, ports and the certificate are changed, so that everything stays on loopback and in the
 test's directory."""
@@ -11,8 +12,10 @@ import os
 import re
 import shutil
 import socket
+import socketserver
 import ssl
 import subprocess
+import threading
 
 from backup_download_test import download
 from federation import SLOW, Federation, check, die_with_parent, free_port_pair, main, wait_until
@@ -20,7 +23,9 @@ from page_server import FOREIGN_COOKIES, PageServer, page_of
 from skips import skip
 
 MANUAL = os.path.join(os.path.dirname(__file__), "../../client/doc/web.md")
+HOSTING = os.path.join(os.path.dirname(__file__), "../../daemon/doc/hosting.md")
 NAME = "members.example.org"
+DOMAIN = "chapters.example.org"
 # Debian's nginx.conf includes the manual's file in the same way, and has the same two logs.
 NGINX_FRAME = """daemon off; master_process off; pid {0}/pid; error_log {0}/error.log; events {{}}
 http {{
@@ -31,8 +36,8 @@ http {{
 }}"""
 
 
-def from_manual(language, replacements):
-    with open(MANUAL, encoding="utf-8") as file:
+def from_manual(language, replacements, manual=MANUAL):
+    with open(manual, encoding="utf-8") as file:
         text = re.search("```%s\n(.*?)```" % language, file.read(), re.S)[1]
     for old, new in replacements.items():
         check(text.count(old) == 1, "the manual's %s lacks %r" % (language, old))
@@ -46,6 +51,18 @@ def configure_nginx(folder, port, upstream):
         "listen 443": "listen 127.0.0.1:%d" % port, "127.0.0.1:7450": "127.0.0.1:%d" % upstream,
         "/etc/ssl/certs": folder, "/etc/ssl/private": folder, "/var/log/nginx": folder})
     return NGINX_FRAME.format(folder, site), ["-p", folder, "-e", folder + "/error.log", "-c"]
+
+
+def configure_host(folder, port, upstream):
+    """A host may also have the file of web.md, so this configuration has both."""
+    live = "/etc/letsencrypt/live/" + DOMAIN
+    site = from_manual("nginx", {
+        "listen 443": "listen 127.0.0.1:%d" % port, "listen [::]:443 ssl http2;": "",
+        "127.0.0.1:7450": "127.0.0.1:%d" % upstream, "/run/chapterd-host": folder,
+        live + "/fullchain.pem": folder + "/members.pem",
+        live + "/privkey.pem": folder + "/members.key", "/var/log/nginx": folder}, HOSTING)
+    text, arguments = configure_nginx(folder, port, upstream)
+    return text.replace("http {", "http {\n" + site, 1), arguments
 
 
 def configure_caddy(folder, port, upstream):
@@ -183,6 +200,68 @@ def try_proxy(name, configure):
         check(not found, "a secret is in a log: %s" % [line[:600] for line in found[:3]])
 
 
+@contextlib.contextmanager
+def relay(path, port):
+    """Pass connections from a Unix socket to a port, as chapterd-relay@.service does."""
+    def copy(source, target):
+        with contextlib.suppress(OSError):
+            while data := source.recv(65536):
+                target.sendall(data)
+            target.shutdown(socket.SHUT_WR)
+
+    def handle(proxy, *_):
+        with socket.create_connection(("127.0.0.1", port)) as web:
+            threading.Thread(target=copy, args=(proxy, web), daemon=True).start()
+            copy(web, proxy)
+
+    with socketserver.ThreadingUnixStreamServer(path, handle) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        try:
+            yield
+        finally:
+            server.shutdown()
+
+
+def try_host(f, folder, port, upstream, suffix):
+    """Use HQ and a chapter, whose addresses end with `suffix`.  Return the secrets."""
+    def client_of(name, address):
+        return ProxyClient(folder, port, "%s.%s%s" % (name, DOMAIN, suffix), address)
+
+    origin = "https://%s." + DOMAIN + suffix
+    secrets = []
+    with page_of(f.hq, "--origin", origin % "hq", port=upstream), \
+            page_of(f.nodes["fr"], "--origin", origin % "fr") as page, \
+            relay(folder + "/fr.sock", page.port):
+        for node, name, other in ((f.hq, "hq", "fr"), (f.nodes["fr"], "fr", "hq")):
+            link = node.json("web", "invite", "Ana" + suffix)["address"]
+            client = client_of(name, link)
+            secrets += use_link(client) + ask_about_a_person(client)
+            for target, code in ((other, 401), ("de", 502)):
+                stranger = client_of(target, link)
+                check(stranger.request("POST", "/api/page", b"{}", Cookie=client.cookie)[0] == code,
+                      "the cookie of %s at %s" % (name, target))
+    os.remove(folder + "/fr.sock")
+    check(client_of("hq", link).request("GET", "/?token=" + client.token)[0] == 502, "HQ is down")
+    return secrets
+
+
+def test_nginx_of_a_host():
+    program = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
+    if program is None or shutil.which("openssl") is None:
+        return skip("the packages nginx and openssl are not both installed")
+    port, upstream = free_port_pair(), free_port_pair()
+    with Federation() as f:
+        f.join("fr")
+        folder = os.path.join(f.dir, "nginx")
+        os.mkdir(folder)
+        with running(program, configure_host, folder, port, upstream):
+            secrets = try_host(f, folder, port, upstream, "")
+            secrets += try_host(f, folder, port, upstream, ":%d" % port)
+        logs = logs_in(folder)
+        check("hq.%s GET 502" % DOMAIN in logs and "fr.%s POST 200" % DOMAIN in logs, logs)
+        check(not any(secret in logs for secret in secrets), "a secret is in a log: " + logs)
+
+
 def test_nginx():
     try_proxy("nginx", configure_nginx)
 
@@ -192,4 +271,4 @@ def test_caddy():
 
 
 if __name__ == "__main__":
-    main(test_nginx, test_caddy)
+    main(test_nginx, test_nginx_of_a_host, test_caddy)
