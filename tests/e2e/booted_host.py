@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Test hosted chapters in a booted system, behind nginx and beside HQ's own service.
+"""Follow hosting.md in a booted system, lose that system, and test hosted chapters beside HQ.
 
 Only `tests/package --hosting` and `--memory` run this file, inside their disposable system.  The
-arguments name the steps.  Links, cookies and tokens are kept in a file, to outlast a reboot."""
+arguments name the steps.  Links, cookies and tokens are kept in a file, to outlast a reboot and the
+loss of the system."""
 
 import collections
 import concurrent.futures
+import csv
 import glob
 import http.client
 import itertools
@@ -20,13 +22,17 @@ import threading
 import time
 from pathlib import Path
 
+from booted_operator import CERTIFICATE, COPIES, DOMAIN, OUTSIDE, Operator, paper
+from checklist import CHECKLIST, LOSS, steps_of
+
 MANUAL = Path("/usr/share/doc/chapterd/daemon/doc/hosting.md")
-SECRETS = Path("/root/secrets.json")
-DOMAIN = "chapters.example.org"
-CERTIFICATE = "/etc/ssl/certs/chapters.pem"
+PAGE = Path("/root/hosting.md")  # the same page, before the package is installed
+SECRETS = OUTSIDE / "secrets.json"
+JOB = Path("/etc/cron.hourly/chapterd-copy")
 NODES, BACKUPS = "/var/lib/chapterd-host", "/var/backups/chapterd-host"
 NAMES = ["de", "fr", "metrics", "us-ny", "us-ny-rochester"]  # like a unit, a prefix, the longest
 secrets = {}
+expected = {}  # what must come back after the loss of the server
 
 
 def attempt(*command):
@@ -39,8 +45,12 @@ def run(*command):
     return result.stdout
 
 
+def client_of(name):
+    return ["chapterctl"] if name == "hq" else ["chapterd", "host", "ctl", name]
+
+
 def ctl(name, *words):
-    return json.loads(run("chapterd", "host", "ctl", name, "--json", *words))
+    return json.loads(run(*client_of(name), "--json", *words))
 
 
 def listed():
@@ -89,7 +99,12 @@ def add_member(name, fields, via=request):
 
 
 def add_chapter(name):
-    output = run("chapterd", "host", "add", run("chapterctl", "-q", "invite", name).strip())
+    token = run("chapterctl", "-q", "invite", name).strip()
+    sign_in(name, run("chapterd", "host", "add", token))
+
+
+def sign_in(name, output):
+    """Open the link that a command has printed, and create an API token too."""
     link = re.search(rf"^https://{name}\.{DOMAIN}/#/\?token=(.*)", output, re.M)[1]
     cookie = request(name, "/api/sign-in", {"token": link}).getheader("Set-Cookie")
     assert "Secure" in cookie and "domain" not in cookie.lower(), cookie
@@ -102,17 +117,133 @@ def active_units(name):
 
 
 def set_up():
-    """the manual's command and nginx configuration set up a host beside HQ"""
-    manual = MANUAL.read_text()
-    run("chapterd", "init", "--hq", "--listen", "127.0.0.1:7440")
-    run("systemctl", "enable", "--now", "chapterd-web", "chapterd-metrics")
-    run(*re.search("chapterd host setup .*", manual)[0].split())
-    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=test", "-addext",
-        "subjectAltName=DNS:*." + DOMAIN, "-out", CERTIFICATE,
-        "-keyout", "/etc/ssl/private/chapters.key")
-    Path("/etc/nginx/conf.d/chapterd-host.conf").write_text(
-        re.search("```nginx\n(.*?)```", manual, re.S)[1])
-    run("systemctl", "restart", "nginx")
+    """the checklist's first ten steps set up a host beside HQ"""
+    operator = Operator(PAGE)
+    operator.prepare()
+    operator.follow(CHECKLIST, *range(1, 11))
+    assert MANUAL.read_text() == PAGE.read_text()
+    run("systemctl", "enable", "--now", "chapterd-metrics")
+
+
+def add_by_checklist(name):
+    operator = Operator(PAGE, fr=name, France=name.upper())
+    sign_in(name, operator.follow(CHECKLIST, 12, 13, 14))
+
+
+def import_members(name, count):
+    """Upload a list as the web UI does."""
+    rows = "".join(f"Member {name} {number},{name}{number}@example.org,Town {number}\n"
+                   for number in range(count))
+    answer = request(name, "/api/import",
+                     '{"file": "list.csv", "apply": true}\nname,email,city\n' + rows,
+                     Cookie=secrets[name]["cookie"])
+    assert answer.status == 200, answer.text
+
+
+def finish_checklist():
+    """the other steps give HQ and two chapters their links, and copy the backups away"""
+    operator = Operator(PAGE)
+    wait_until(lambda: request("hq", "/").status == 200)
+    sign_in("hq", operator.follow(CHECKLIST, 11))
+    for name in ("fr", "de"):
+        add_by_checklist(name)
+    for name, count in (("hq", 40), ("fr", 300), ("de", 200)):
+        import_members(name, count)
+    for name, other in itertools.product(secrets, repeat=2):
+        assert answers(name, other) == {200 if name == other else 401}
+    # Nothing but HQ's own timer has asked for a backup so far.
+    wait_until(lambda: glob.glob("/var/backups/chapterd/auto-hq-*.backup"))
+    operator.follow(CHECKLIST, *range(15, len(steps_of(PAGE, CHECKLIST)) + 1))
+    run("systemctl", "is-active", "cron")
+    logs = run("journalctl") + "".join(log.read_text() for log in Path("/var/log/nginx").iterdir())
+    hidden = [secret[-20:] for own in secrets.values() for secret in own.values()]
+    assert "hq." + DOMAIN in logs
+    assert not any(text in logs for text in [*hidden, *paper.values(), "Member fr"])
+
+
+def members_of(name, *fields):
+    rows = csv.DictReader(run(*client_of(name), "export").lstrip("\ufeff").splitlines())
+    return sorted([row[field] for field in ("id", *fields)] for row in rows)
+
+
+def counts_at(name):
+    return ctl(name, "counts")["memberships"]
+
+
+def work_for_a_day():
+    """after the nightly backups, members come and go, a chapter joins, and the copy job runs"""
+    for name in ("fr", "de"):
+        ctl(name, "backup")
+    erased = members_of("de")[0][0]
+    wait_until(lambda: attempt(*client_of("de"), "members", "erase", erased).returncode == 0)
+    add_by_checklist("lu")
+    del secrets["lu"]["bearer"]  # newer than the chapter's only backup
+    import_members("lu", 10)
+    for name in ("hq", "fr"):
+        assert add_member(name, {"name": "Late at " + name})
+    wait_until(lambda: {counts_at(name) for name in secrets} == {551})
+    for name in listed():
+        wait_until(lambda: attempt(*client_of(name), "verify", "--against", "hq").returncode == 0)
+    assert run("run-parts", "--report", "--regex", "chapterd", JOB.parent) == ""
+    expected["shared"] = {name: members_of(name, "name", "email") for name in secrets}
+    expected["private"] = {name: members_of(name, "city") for name in ("hq", "fr", "de")}
+    assert add_member("fr", {"name": "After the last copy"})
+
+
+def recover():
+    """a new server follows the page, and its copy job cannot harm the lost server's copy"""
+    def copy():
+        return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+    def run_job_too_early():
+        job = steps_of(PAGE, CHECKLIST)[15].blocks[0].text
+        attempt("sh", "-ec", job)
+        assert copy() == before
+
+    folder, = COPIES.glob("chapterd-*")
+    before = copy()
+    assert all(data.startswith(b"age-encryption") for data in before.values())
+    operator = Operator(PAGE, FOLDER=folder.name)
+    operator.prepare()
+    for number in steps_of(PAGE, LOSS):
+        output = operator.follow(LOSS, number)
+        assert "not in sync" not in output and "chapterd: " not in output, output
+        if number in (1, 5):  # without any node, and with HQ alone
+            run_job_too_early()
+        if number == 6:
+            assert operator.follow(LOSS, number).count("already added") == 3
+    folder, = COPIES.glob("chapterd-*")
+    assert {path.parent.name for path in copy()} == {"chapterd", "de", "fr", "lu"}
+
+
+def all_is_back():
+    """members, counts and old links are back, and every node accepts edits and is backed up"""
+    assert {name: row["state"] for name, row in listed().items()} == dict.fromkeys(
+        ("de", "fr", "lu"), "ok")
+    for name, members in expected["shared"].items():
+        assert members_of(name, "name", "email") == members, name
+        wait_until(lambda: counts_at(name) == 551)
+        run(*client_of(name), "verify", "--deep")
+        assert ctl(name, "keys", "show")["backup_key"]
+    for name, members in expected["private"].items():
+        assert members_of(name, "city") == members, name
+        assert answers(name, name) == {200}
+        assert add_member(name, {"name": "New at " + name})
+    assert request("lu", "/api/sign-in", {"token": secrets["lu"]["link"]}).status == 200
+    wait_until(lambda: {counts_at(name) for name in secrets} == {554})
+    run("systemctl", "is-active", "chapterd-backup.timer")
+    assert all("chapterd-backup@" in active_units(name) for name in listed())
+    assert "event=fork" not in run("journalctl")
+    print(attempt("chapterctl", "status").stdout, end="")
+
+
+def lose_a_backup_key():
+    """a chapter whose backup cannot be opened gets its members back from HQ"""
+    run("systemctl", "stop", "chapterd@lu")
+    run("rm", "-r", NODES + "/lu", BACKUPS + "/lu")
+    token = run("chapterctl", "-q", "chapters", "rekey", "lu").strip()
+    sign_in("lu", run("chapterd", "host", "add", token))
+    assert members_of("lu", "name", "email") == expected["shared"]["lu"]
 
 
 def add_chapters():
@@ -368,8 +499,9 @@ if __name__ == "__main__":
     if os.path.abspath(__file__) != "/root/booted_host.py":
         sys.exit("This file changes the whole system. Run tests/package --hosting instead.")
     if SECRETS.exists():
-        secrets.update(json.loads(SECRETS.read_text()))
+        for kept, stored in zip((secrets, paper, expected), json.loads(SECRETS.read_text())):
+            kept.update(stored)
     for step in (globals()[name] for name in sys.argv[1:]):
         step()
-        SECRETS.write_text(json.dumps(secrets))
+        SECRETS.write_text(json.dumps([secrets, paper, expected]))
         print("== ok:", step.__doc__)
