@@ -154,6 +154,8 @@ def finish_checklist():
     # Nothing but HQ's own timer has asked for a backup so far.
     wait_until(lambda: glob.glob("/var/backups/chapterd/auto-hq-*.backup"))
     operator.follow(CHECKLIST, *range(15, len(steps_of(PAGE, CHECKLIST)) + 1))
+    operator.follow(CHECKLIST, 15)  # as after a recovery that has put back the settings
+    assert re.search(r"backups_copied\W+yes", run("chapterd", "check-config"))
     run("systemctl", "is-active", "cron")
     logs = run("journalctl") + "".join(log.read_text() for log in Path("/var/log/nginx").iterdir())
     hidden = [secret[-20:] for own in secrets.values() for secret in own.values()]
