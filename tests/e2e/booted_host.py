@@ -486,7 +486,7 @@ def measure_memory():
     for name in names:
         wait_until(lambda: request(name, "/api/members.find", {"search": "an"},
                                    Cookie=secrets[name]["cookie"]).status == 200)
-        run("systemctl", "start", "chapterd-backup@" + name)
+        ctl(name, "backup")  # the timer's service would skip it, because today has one
     print(f"the searches and backups took {time.monotonic() - begun:.0f} s")
     print_memory("after a search and a backup at each chapter")
     time.sleep(15)
