@@ -340,7 +340,8 @@ static bool is_negative_number(const char *text)
 struct printer {
     struct table *table;
     bool terminal;
-    size_t spaces; /* printed only if text follows on the line */
+    size_t spaces;  /* printed only if text follows on the line */
+    char below[64]; /* the cells for the row's second line, except the last column's */
 };
 
 static void print_csv_cell(const struct printer *printer, size_t position, const char *text)
@@ -382,18 +383,31 @@ static void print_aligned(struct printer *printer, size_t position, const char *
     printer->spaces += strlen(text + size) + padding - before + 1;
 }
 
-/* Print a cell on a line of its own.  It stands under the second column if it fits there. */
-static enum status print_below(const struct table *table, const char *text, const char *color)
+/* Print a row's second line, unless it is empty.  `last` is the last column's cell, which
+ * stands under the second column if it fits there. */
+static enum status print_below(const struct printer *printer, const char *last,
+                               const char *color)
 {
-    const bool colored = table->options->color && color != NULL;
-    char *cut = terminal_cut_text(text, table->fit.width);
+    const struct fit *fit = &printer->table->fit;
+    const bool colored = printer->table->options->color && color != NULL;
+    const bool has_both = printer->below[0] != '\0' && last[0] != '\0';
+    const size_t before =
+        printer->below[0] != '\0' ? terminal_text_width(printer->below) + 1 : 0;
+    const size_t indent = before <= fit->widths[0] ? fit->widths[0] + 1 - before : 0;
+    char *line;
+    char *cut;
 
+    if (before == 0 && last[0] == '\0')
+        return OK;
+    if (asprintf(&line, "%s%s%s", printer->below, has_both ? " " : "", last) < 0)
+        return NO_MEMORY;
+    cut = terminal_cut_text(line, fit->width);
+    free(line);
     if (cut == NULL)
         return NO_MEMORY;
-    const size_t room = table->fit.width - terminal_text_width(cut);
-    const size_t indent = table->fit.widths[0] + 1;
+    const size_t room = fit->width - terminal_text_width(cut);
 
-    printf("\n%*s%s%s%s", (int)(indent < room ? indent : room), "", colored ? color : "", cut,
+    printf("%*s%s%s%s\n", (int)(indent < room ? indent : room), "", colored ? color : "", cut,
            colored ? "\033[0m" : "");
     free(cut);
     return OK;
@@ -403,6 +417,8 @@ static enum status print_cell(struct printer *printer, size_t position, const ch
                               const char *color)
 {
     const struct fit *fit = &printer->table->fit;
+    const bool is_last = position + 1 == fit->count;
+    enum status status;
 
     if (printer->table->options->form == OUTPUT_CSV) {
         print_csv_cell(printer, position, text);
@@ -413,15 +429,16 @@ static enum status print_cell(struct printer *printer, size_t position, const ch
             return NO_MEMORY;
         print_aligned(printer, position, cut, color);
         free(cut);
-    } else if (is_below(fit, position) && text[0] != '\0' &&
-               print_below(printer->table, text, color) != OK) {
-        return NO_MEMORY;
+    } else if (is_below(fit, position) && !is_last) {
+        text_add_item(printer->below, sizeof printer->below, " ", text);
     }
-    if (position + 1 == fit->count) {
-        fputc('\n', stdout);
-        printer->spaces = 0;
-    }
-    return OK;
+    if (!is_last)
+        return OK;
+    fputc('\n', stdout);
+    status = print_below(printer, is_below(fit, position) ? text : "", color);
+    printer->spaces = 0;
+    printer->below[0] = '\0';
+    return status;
 }
 
 static enum status print_row(struct printer *printer, uint64_t *offset)

@@ -29,8 +29,7 @@ struct table_column {
 #define COLUMN_SHRINKS 4u /* may be cut short on a narrow terminal: names */
 #define COLUMN_IF_USED 8u /* table_new_for() omits it if no row has a value */
 #define COLUMN_SECOND 16u /* a name; except in CSV, it moves next to the first column's code */
-#define COLUMN_BELOW                                                                           \
-    32u /* the last column; instead of being hidden, it moves to a second line */
+#define COLUMN_BELOW 32u  /* a code or the last column; moves to a second line if hidden */
 
 struct table;
 

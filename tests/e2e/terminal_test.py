@@ -156,8 +156,10 @@ def test_a_list_at_80_columns():
         check(lines[0].split() == ["ID", "NAME", "STATUS", "EXPIRES"], lines)
         check(lines[1].index("EMAIL") == lines[0].index("NAME"), lines)
         check(lines[2].startswith(first) and lines[2].endswith("active 2099-12-31"), lines)
-        check(lines[3] == email.rjust(80) and lines[4].endswith("2099-06-30"), lines)
-        check("EMAIL" not in lines[5] and "CHAPTER" in lines[5], lines)
+        check(lines[1].split() == ["CHAPTER", "EMAIL"], lines)
+        check(lines[3] == ("hq " + email).rjust(80) and lines[4].endswith("2099-06-30"), lines)
+        check(lines[5] == "hq".rjust(36), lines)
+        check("EMAIL" not in lines[6] and "CHAPTER" not in lines[6] and "CC" in lines[6], lines)
 
         said = " ".join(on_terminal(f.hq, "log").split())
         check("Recently changed members" in said and "members history ID" in said, said)
@@ -169,8 +171,8 @@ def test_tables_align_and_fit():
     try:
         for columns in (60, 80, 100, 160, 200):
             text = on_terminal(lu, "members", "list", "--limit", "50", columns=columns)
-            text, below = re.subn(r"\n +someone@example.org(?=\n)", "", text)
-            text = re.sub(r"\n +\S*EMAIL\S*(?=\n)", "", text)
+            text, below = re.subn(r"\n +(lu )?someone@example.org(?=\n)", "", text)
+            text = re.sub(r"\n +(\S*CHAPTER )?\S*EMAIL\S*(?=\n)", "", text)
             check(below == (len(NAMES) if columns < 100 else 0), "addresses at %d" % columns)
             if columns == 60:  # the id and the name alone
                 rows = len([x for x in text.splitlines()[1:] if re.match("[0-9a-f]{8}-", x)])

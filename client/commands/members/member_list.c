@@ -26,7 +26,7 @@
 static const struct table_column member_columns[] = {
     { "ID", "id", NULL, 0, 0 },
     { "NAME", "name", NULL, COLUMN_SHRINKS, 0 },
-    { "CHAPTER", "chapter", NULL, 0, 6 },
+    { "CHAPTER", "chapter", NULL, COLUMN_BELOW, 6 },
     { "STATUS", "status", NULL, 0, 4 },
     { "CC", "country", NULL, 0, 7 },
     { "KIND", "kind", NULL, 0, 9 },
