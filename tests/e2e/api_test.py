@@ -231,9 +231,11 @@ def test_unusual_framing():
     with Federation() as f, api_of(f.hq) as api:
         chunked, close = "Transfer-Encoding: chunked", "Connection: close"
         post, ana = "POST /api/v1/members HTTP/1.1", b'{"name": "Ana"}'
-        for headers in ((chunked, "Content-Length: 15"), (chunked, chunked),
-                        ("Transfer-Encoding: gzip, chunked",)):
+        for headers in ((chunked, "Content-Length: 15"), (chunked, chunked)):
             equal(exchange(api, post, *headers, body=in_chunks(ana)), 400)
+        # libmicrohttpd 1.0.10 refuses this coding itself, as not implemented.
+        code = exchange(api, post, "Transfer-Encoding: gzip, chunked", body=in_chunks(ana))
+        check(code in (400, 501), code)
         equal(exchange(api, post[:-1] + "0", chunked, body=in_chunks(ana)), 400)
         equal(exchange(api, post, "Content-Length: 15", "Content-Length: 16", body=ana), 400)
         equal(own_members(f.hq), [])

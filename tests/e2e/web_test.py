@@ -54,9 +54,12 @@ def test_sizes():
             # Refused by what they state, before they are sent.
             for path, size, code in (("/api/status", 10**6, 413), ("/api/import", 10**9, 413),
                                      ("/api/status", "-1", 400), ("/api/status", "12x", 400),
-                                     ("/api/import", 10**30, 413)):
+                                     ("/api/import", 10**18, 413)):
                 found = page.request("POST", path, b"", Content_Length=str(size))[0]
                 check(found == code, "%s of %s bytes: %s" % (path, size, found))
+            # libmicrohttpd refuses a length beyond 64 bits itself, and its versions differ.
+            found = page.request("POST", "/api/import", b"", Content_Length=str(10**30))[0]
+            check(found in (400, 413), "a length beyond 64 bits: %s" % found)
             check(page.request("POST", "/api/status", b"2\r\n{}\r\n0\r\n\r\n", Content_Length=None,
                                Transfer_Encoding="chunked")[0] == 200, "chunks")
             check(page.request("GET", "/", None, X_Long="x" * 40000)[0] in (413, 431), "long headers")
