@@ -15,6 +15,7 @@
 #include "client/commands/help.h"
 #include "client/commands/watch.h"
 #include "client/output/report.h"
+#include "client/session/chosen_node.h"
 #include "proto/base/advice.h"
 #include "proto/base/words.h"
 
@@ -157,8 +158,7 @@ int main(int argc, char **argv)
     if (setlocale(LC_CTYPE, "") == NULL || strcmp(nl_langinfo(CODESET), "UTF-8") != 0)
         (void)setlocale(LC_CTYPE, "C.UTF-8");
     argc = command_split(argc, argv, &options, &line);
-    if (options.socket_path != NULL)
-        advice_set_socket(options.socket_path);
+    chosen_node_advise_for(&options);
     name_words(&options, argc, argv);
     if (options.form == OUTPUT_TEXT)
         language_begin();

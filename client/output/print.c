@@ -168,6 +168,11 @@ static void put_wrapped(FILE *stream, size_t width, const char *first, const cha
         (void)strsep(&rest, " ");
         if (command_length != 0) {
             put_command(&wrap, piece);
+            /* A shell would choke on a remark that is pasted with the command. */
+            if (wrap.width != 0 && rest != NULL && strncmp(rest, "  (", 3) == 0) {
+                rest += 2;
+                break_line(&wrap, "");
+            }
             continue;
         }
         if (is_too_wide(&wrap, terminal_text_width(piece)))

@@ -13,8 +13,12 @@
 
 #define CLIENT "chapterctl"
 
+#define DAEMON "chapterd"
+#define LOG_REMEDY "remedy=\""
+
 /* Both programs choose their node with -s. */
 static const char *const programs[] = { CLIENT, "chapterd-pg" };
+static bool (*node_is_hq)(void);
 
 static char client[sizeof CLIENT " -s " + WORDS_QUOTED_SIZE(PATH_MAX)] = CLIENT;
 
@@ -24,6 +28,11 @@ void advice_set_socket(const char *path)
 
     (void)snprintf(client, sizeof client, CLIENT " -s %s",
                    words_quote(quoted, sizeof quoted, path));
+}
+
+void advice_set_hq_check(bool (*is_hq)(void))
+{
+    node_is_hq = is_hq;
 }
 
 const char *advice_program(void)
@@ -39,6 +48,18 @@ static bool begins_with_word(const char *text, const char *words)
     return words_contain(words, word);
 }
 
+/* Check whether text begins with a command's name or an option, and not with the rest of a
+ * file's name, as in "chapterctl export.csv". */
+static bool begins_with_command(const char *text)
+{
+    const char *end = text + strspn(text, "abcdefghijklmnopqrstuvwxyz-");
+
+    if (end == text || begins_with_word(text, "and command does is that"))
+        return false;
+    end += strspn(end, ".,;:)\"");
+    return *end == ' ' || *end == '\0';
+}
+
 /* Return the length of the program's name if text begins with a command, and otherwise 0.  A
  * sentence can also speak of the program itself: "the chapterctl that came with it". */
 static size_t program_length(const char *text)
@@ -46,13 +67,8 @@ static size_t program_length(const char *text)
     for (size_t i = 0; i < COUNT_OF(programs); i++) {
         const size_t length = strlen(programs[i]);
 
-        if (strncmp(text, programs[i], length) != 0 || text[length] != ' ')
-            continue;
-        const char *next = text + length + 1;
-
-        if (!islower((unsigned char)*next) && *next != '-')
-            return 0;
-        return begins_with_word(next, "and command does is that") ? 0 : length;
+        if (strncmp(text, programs[i], length) == 0 && text[length] == ' ')
+            return begins_with_command(text + length + 1) ? length : 0;
     }
     return 0;
 }
@@ -75,18 +91,36 @@ static bool ends_with_place(const char *text, size_t length)
     return length == 0 || !isalpha((unsigned char)text[length - 1]);
 }
 
+/* Check whether text + start is between double quotes, as a cell of a spreadsheet is in a
+ * message.  The quotes around the remedy in a line of the daemon's log do not count. */
+static bool is_quoted(const char *text, size_t start)
+{
+    bool quoted = false;
+
+    for (size_t i = 0; i < start; i++)
+        if (text[i] == '"')
+            quoted = !quoted && !ends_with(text, i + 1, LOG_REMEDY);
+    return quoted && strchr(text + start, '"') != NULL;
+}
+
 /* Check whether the command at text + start needs the socket. */
 static bool needs_socket(const char *text, size_t start, size_t name_length)
 {
     const bool begins_word = start == 0 || text[start - 1] == ' ' || text[start - 1] == '(';
 
-    if (!begins_word && !ends_with(text, start, "remedy=\"")) /* as in the daemon's log */
+    if (client[strlen(CLIENT)] == '\0')
+        return false;
+    if ((!begins_word && !ends_with(text, start, LOG_REMEDY)) || is_quoted(text, start))
         return false;
     if (begins_with_word(text + start + name_length + 1, "-s --dir help"))
         return false;
-    if (ends_with(text, start, "to run ") || ends_with(text, start, "to run: "))
+    if (ends_with(text, start, "to run ") || ends_with(text, start, "to run: ") ||
+        ends_with(text, start, "other node, run: "))
         return false;
-    return !ends_with_place(text, start);
+    if (!ends_with_place(text, start))
+        return true;
+    return (ends_with(text, start, " hq: ") || ends_with(text, start, " HQ: ")) &&
+           node_is_hq != NULL && node_is_hq();
 }
 
 /* Append a piece at `used`, as far as it fits.  Return the length that the whole text needs. */
@@ -128,8 +162,15 @@ char *advice_copy(const char *text)
 static bool ends_command(const char *at)
 {
     if (at[0] == ' ')
-        return at[1] == ' ' || at[1] == '(';
+        return at[1] == ' ' || at[1] == '(' ||
+               begins_with_word(at + 1, "and as before first or then to with");
     return strchr(".,;)", at[0]) != NULL && strchr(" .)", at[1]) != NULL;
+}
+
+static bool begins_with_daemon_command(const char *text)
+{
+    return strncmp(text, DAEMON " ", sizeof DAEMON) == 0 &&
+           begins_with_word(text + sizeof DAEMON, ADVICE_DAEMON_COMMANDS);
 }
 
 size_t advice_command_length(const char *text)
@@ -137,7 +178,7 @@ size_t advice_command_length(const char *text)
     bool quoted = false;
     size_t length = 0;
 
-    if (program_length(text) == 0)
+    if (program_length(text) == 0 && !begins_with_daemon_command(text))
         return 0;
     for (; text[length] != '\0' && (quoted || !ends_command(text + length)); length++)
         if (text[length] == '\\' && !quoted && text[length + 1] != '\0')

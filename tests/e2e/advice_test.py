@@ -52,6 +52,20 @@ def test_advice_for_another_node_is_unchanged():
     with Federation() as f:
         said = f.join("fr").ctl("invite", "lu", check=False)[2]
         check("ask HQ to run: chapterctl invite" in said, said)
+        said = f.nodes["fr"].ctl("classes")[2]
+        check("at HQ: chapterctl classes set" in said, said)
+        said = f.hq.ctl("classes")[2]
+        check("at HQ: chapterctl -s %s classes set" % f.hq.socket in said, said)
+
+
+def test_a_remark_has_a_line_of_its_own():
+    with Federation() as f, console_beside(f) as console:
+        member = f.hq.add(name="Anna Weber")["id"]
+        f.hq.ctl("offices", "add", "seat=chair", "holder=Anna Weber", "ends=2099-06-30")
+        screen = console.paste("chapterctl --dir hq members erase %s </dev/null || true" % member)
+        check(re.search(r"(?m)^ +\(run this, unless", screen), screen)
+        console.paste(suggested(screen, "offices remove"))
+        check(not f.hq.json("offices", "list"), "the office is still there")
 
 
 def test_members_texts_are_unchanged():
@@ -60,6 +74,9 @@ def test_members_texts_are_unchanged():
         member = f.hq.add(name="Anna Weber", notes=note)["id"]
         for words in (["members", "show", member], ["members", "history", member], ["export"]):
             check(note in f.hq.ctl(*words, advises=False)[1], "%s alters the note" % words)
+        path = os.path.join(f.dir, "my chapterctl export.csv")
+        said = f.hq.ctl("export", "-o", path, advises=False)[2]
+        check(path in said, said)
 
 
 def test_the_log_and_the_messages_of_chapterd():
@@ -70,7 +87,8 @@ def test_the_log_and_the_messages_of_chapterd():
         f.hq.stop()
         wait_until(lambda: " explain hq" in Path(fr.log).read_text(), HEARD, "advice in the log")
         log = Path(fr.log).read_text()
-        check("chapterctl -s %s explain hq" % fr.socket in log and not advice_without_node(log), log)
+        check("chapterctl -s %s explain hq" % fr.socket in log, log)
+        check(not advice_without_node(log), log)
         fr.ctl("report", os.path.join(f.dir, "report"))
         report = json.dumps(json.loads(Path(f.dir, "report").read_text())["log"])
         check("chapterctl explain hq" in report and "control.sock" not in report, report)
@@ -82,4 +100,5 @@ def test_the_log_and_the_messages_of_chapterd():
 
 if __name__ == "__main__":
     main(test_pasted_advice_acts_on_its_node, test_advice_for_another_node_is_unchanged,
-         test_members_texts_are_unchanged, test_the_log_and_the_messages_of_chapterd)
+         test_a_remark_has_a_line_of_its_own, test_members_texts_are_unchanged,
+         test_the_log_and_the_messages_of_chapterd)

@@ -57,9 +57,10 @@ PLAIN_COMMAND = re.compile(r'(at \S+: |to run:? |other node, run: |(?<!=)")?chap
                            r"(?!(?:-s|--dir|help|hq hqkeys1|and|does|is|that)\b)[a-z-]+ ?\S*", re.I)
 
 
-def advice_without_node(text):
-    """List the commands in a text that name neither a socket nor the node that should run them."""
-    return [found[0] for found in PLAIN_COMMAND.finditer(text) if not found[1]]
+def advice_without_node(text, code=None):
+    """List the commands in a text that name neither a socket nor a node other than `code`."""
+    return [found[0] for found in PLAIN_COMMAND.finditer(text)
+            if not found[1] or found[1].lower() == "at %s: " % code]
 
 
 def die_with_parent():
@@ -211,7 +212,7 @@ class Node:
             raise Failed("chapterctl %s at %s: exit %d\n%s%s" % (
                 " ".join(args), self.code, run.returncode, run.stdout[-2000:], run.stderr[-2000:]))
         if advises and self.bin == BIN and WITHOUT_ADVICE.isdisjoint(args):
-            for line in advice_without_node(run.stdout + run.stderr):
+            for line in advice_without_node(run.stdout + run.stderr, self.code):
                 raise Failed("chapterctl %s at %s: this would run at another node: %s" % (
                     " ".join(args), self.code, line))
         return run.returncode, run.stdout, run.stderr

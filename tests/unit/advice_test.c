@@ -39,6 +39,10 @@ static void test_commands_for_this_node(void **state)
     expect("To undo that one: chapterctl import undo 1",
            "To undo that one: chapterctl -s S import undo 1");
     expect("remedy=\"chapterctl explain hq\"", "remedy=\"chapterctl -s S explain hq\"");
+    expect("dir=\"a\" remedy=\"run chapterctl log\"",
+           "dir=\"a\" remedy=\"run chapterctl -s S log\"");
+    expect("\"a\" or 5\" is wrong: chapterctl log",
+           "\"a\" or 5\" is wrong: chapterctl -s S log");
     expect("Run chapterd-pg verify --repair", "Run chapterd-pg -s S verify --repair");
 }
 
@@ -59,12 +63,32 @@ static void test_other_texts(void **state)
         "use the chapterctl that came with this daemon",
         "enable --now chapterd-pg (if you want)",
         "/usr/bin/chapterctl status",
+        "On the other node, run: chapterctl feeds import FILE",
+        "cannot read chapterctl export.csv: No such file",
+        "exported to old chapterctl export/list.csv",
+        "row 2 has the status \"run chapterctl status soon\", which is unknown",
     };
 
     (void)state;
     advice_set_socket("S");
     for (size_t i = 0; i < COUNT_OF(texts); i++)
         expect(texts[i], texts[i]);
+}
+
+static bool yes(void)
+{
+    return true;
+}
+
+static void test_commands_for_hq_at_hq(void **state)
+{
+    (void)state;
+    advice_set_socket("S");
+    advice_set_hq_check(yes);
+    expect("run this at HQ: chapterctl log", "run this at HQ: chapterctl -s S log");
+    expect("at hq: chapterctl log", "at hq: chapterctl -s S log");
+    expect("at fr: chapterctl log", "at fr: chapterctl log");
+    advice_set_hq_check(NULL);
 }
 
 static void test_a_short_buffer(void **state)
@@ -89,6 +113,9 @@ static void test_where_a_command_ends(void **state)
         { "chapterctl backup", ")." },
         { "chapterctl wait", "   (then try again)" },
         { "chapterctl -s 'it'\\''s (a). b' log", "." },
+        { "chapterd init --hq --dir a", ", or" },
+        { "chapterd join TOKEN --dir a", " with the token" },
+        { "", "chapterd keeps it" },
         { "", "the rest" },
         { "", "chapterctl is old" },
     };
@@ -107,6 +134,7 @@ int main(void)
         cmocka_unit_test(test_without_a_socket_nothing_changes),
         cmocka_unit_test(test_commands_for_this_node),
         cmocka_unit_test(test_other_texts),
+        cmocka_unit_test(test_commands_for_hq_at_hq),
         cmocka_unit_test(test_a_short_buffer),
         cmocka_unit_test(test_where_a_command_ends),
     };

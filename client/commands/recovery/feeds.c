@@ -205,9 +205,10 @@ static enum exit_code run_feeds_export(struct session *session, struct arguments
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else
-        print_line("Wrote %s (%zu %s, %" PRIu64
-                   " bytes). On the other node, run: chapterctl feeds import FILE",
-                   output.path, feeds, words_plural(feeds, "feed", "feeds"), output.size);
+        print_advice("",
+                     "Wrote %s (%zu %s, %" PRIu64
+                     " bytes). On the other node, run: chapterctl feeds import FILE",
+                     output.path, feeds, words_plural(feeds, "feed", "feeds"), output.size);
     return EXIT_OK;
 }
 
