@@ -28,20 +28,20 @@
     X(STOP_EMPTY, "empty", "the list has no usable row",                                       \
       "chapterctl source run   (after you have restored the list)")                            \
     X(STOP_OLDER, "older", "the list is dated earlier than the last one",                      \
-      "chapterctl source run --dry-run   (if all is right: source run --accept older)")        \
+      "chapterctl source run --dry-run   (if all is right, use --accept older instead)")       \
     X(STOP_HEADER, "header", "the list's columns have changed",                                \
-      "chapterctl source run --dry-run   (if all is right: source run --accept header)")       \
+      "chapterctl source run --dry-run   (if all is right, use --accept header instead)")      \
     X(STOP_QUESTION, "question", "a question about the list needs an answer",                  \
       "chapterctl source run   (shows the question)")                                          \
     X(STOP_MISSING, "missing", "more than 10% of the members are not in the list",             \
-      "chapterctl source run --dry-run   (if all is right: source run --accept missing)")      \
+      "chapterctl source run --dry-run   (if all is right, use --accept missing instead)")     \
     X(STOP_REJECTS, "rejects", "rejected rows may belong to members who would lapse",          \
-      "chapterctl source run --dry-run   (fix the rows, or: source run --accept rejects)")     \
+      "chapterctl source run --dry-run   (fix the rows, or use --accept rejects instead)")     \
     X(STOP_UNDONE, "undone", "an import from the source was undone",                           \
       "chapterctl source run --accept undone   (after you have corrected the list)")           \
     X(STOP_RESTORED, "restored",                                                               \
       "this node was restored, and the list may be outdated or have erased people",            \
-      "chapterctl source run --dry-run   (if all is right: source run --accept restored)")     \
+      "chapterctl source run --dry-run   (if all is right, use --accept restored instead)")    \
     X(STOP_FAILED, "failed", "the list could not be imported",                                 \
       "chapterctl source run   (shows the reason)")                                            \
     X(STOP_UNFINISHED, "unfinished",                                                           \

@@ -12,6 +12,7 @@
 #include "client/commands/usage.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
+#include "proto/base/advice.h"
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
@@ -165,12 +166,19 @@ int command_split(int argc, char **argv, struct options *options, struct command
     return kept;
 }
 
+static bool has_verb(const char *noun, const char *verb)
+{
+    const struct command *command = look_up(noun, verb);
+
+    return command != NULL && strcmp(command->verb, verb) == 0;
+}
+
 static void report_noun(const struct options *options, const char *noun)
 {
     struct suggestion suggestion = words_suggest(noun);
     char other[64];
 
-    if (words_contain("check-config host init join recover restore run", noun)) {
+    if (words_contain(ADVICE_DAEMON_COMMANDS, noun)) {
         (void)snprintf(other, sizeof other, "chapterd %s --help", noun);
         report_error(options, other, "unknown command \"%s\"; did you mean chapterd %s?", noun,
                      noun);
@@ -178,6 +186,12 @@ static void report_noun(const struct options *options, const char *noun)
     }
     for (size_t i = 0; i < COMMAND_COUNT; i++)
         words_offer(&suggestion, commands[i]->noun);
+    /* Someone who leaves out the group most likely means the members, or else an import. */
+    if (noun[0] != '\0' && (has_verb("members", noun) || has_verb("import", noun))) {
+        (void)snprintf(other, sizeof other, "%s %s",
+                       has_verb("members", noun) ? "members" : "import", noun);
+        suggestion.best = other;
+    }
     if (suggestion.best != NULL)
         report_error(options, "chapterctl help", "unknown command \"%s\"; did you mean %s?",
                      noun, suggestion.best);

@@ -141,7 +141,7 @@ static enum status check_invitation(const struct node *node, const char *code, c
     if (present != NULL && present->entry.state == CHAPTER_ENROLLED && !rekey)
         return objection(EXISTS,
                          "that chapter is already enrolled; to replace its keys, use "
-                         "chapterctl chapters rekey",
+                         "chapterctl chapters rekey CHAPTER",
                          out_error);
     if (present != NULL && present->entry.state != CHAPTER_ENROLLED)
         return objection(

@@ -129,7 +129,7 @@ if printf '%s\n' "$daemon" | grep '.\{81\}'; then
 fi
 answers "chapterd status" "chapterctl help"
 answers "chapterctl members search" "did you mean members list --search?"
-for word in edit remove search; do
-    "$bin/chapterctl" $word 2>&1 | grep 'did you mean' && fail "$word is taken for a typo"
-done
+answers "chapterctl edit" "did you mean members edit?"
+answers "chapterctl undo 1" "did you mean import undo?"
+"$bin/chapterctl" search 2>&1 | grep 'did you mean' && fail "search is taken for a typo"
 exit $failed

@@ -196,8 +196,8 @@ static const struct form *choose_form(const struct options *options, const char 
     const struct form *form = form_of(name);
 
     if (form == NULL)
-        report_error(options, "chapterctl export --for plain",
-                     "--for must be one of %s, not \"%s\"", FORM_NAMES, name);
+        report_error(options, "chapterctl help export", "--for must be one of %s, not \"%s\"",
+                     FORM_NAMES, name);
     else if (options->form == OUTPUT_JSON && strcmp(form->name, "plain") != 0) {
         report_error(options, "use either --for or --json",
                      "--for %s and --json ask for different file formats", form->name);

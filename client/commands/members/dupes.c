@@ -111,7 +111,7 @@ static enum exit_code print_persons(const struct options *options, struct list *
                       "transfer its member, and "
                       "the other to run chapterctl members transfers merge ID. Or "
                       "accept this with chapterctl members dupes keep ID. For two records in "
-                      "one chapter, use chapterctl members merge KEEP OTHER.",
+                      "one chapter, ask it to run chapterctl members merge KEEP OTHER.",
                       count, words_plural(count, "address is", "addresses are"));
     return code;
 }

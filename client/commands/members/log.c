@@ -164,16 +164,17 @@ static enum exit_code print_when_complete(struct session *session, json_t *args)
             keep_latest(rows, change, limit != 0 ? limit : CONTROL_PAGE_ROWS_MAX);
     if (changes.code != EXIT_OK || options->form != OUTPUT_TEXT)
         return changes.code;
-    report_notice(options, "Recently changed members. For more, add -n N. For all details and "
-                           "ids, add -v. To see what happened to one member, run "
-                           "chapterctl members history ID.");
+    report_notice(options,
+                  "Recently changed members. For all details and ids, add -v. Add -n N "
+                  "for more, or --chapter C for one chapter. To see what happened to one "
+                  "member, run chapterctl members history ID.");
     return table_print_objects(options, columns, COUNT_OF(columns), rows);
 }
 
 COMMAND(log, "log", "", "[--member ID] [--chapter C] [--since T] [-n N] [-f]",
         "list recently changed members, or follow new changes", WORDS(0, 0),
-        "Each member appears once, as they are after their latest change. To see each\n"
-        "change of a member, with the former values, use members history.\n"
+        "Each member appears once, with the time of their latest shared change. To see\n"
+        "every change of a member, with the former values, use members history.\n"
         "\n"
         "  --member ID  show only changes to this member\n"
         "  --chapter C  show only changes made by chapter C\n"
