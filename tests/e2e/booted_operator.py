@@ -39,7 +39,7 @@ class Operator:
     def prepare(self):
         """Set up the stand-ins."""
         with open("/etc/hosts", "a") as hosts:
-            hosts.write(f"127.0.0.1 hq.{DOMAIN} safe.example.org\n")
+            hosts.write("127.0.0.1 safe.example.org\n")
         Path("/usr/local/bin/certbot").write_text(CERTBOT)
         os.chmod("/usr/local/bin/certbot", 0o755)
         password = paper.setdefault("password", secrets.token_hex())
