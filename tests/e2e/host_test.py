@@ -172,6 +172,15 @@ def test_a_chapter_keeps_the_name_hq():
         host.refuses("HQ's own web UI", "add", f.invite("de"), "--name", "hq", code=2)
 
 
+def test_advice_names_the_chapter():
+    """On HQ's server, a plain "chapterctl import undo 1" would undo HQ's import."""
+    with Federation() as f, Host() as host:
+        host.host("add", f.invite("fr"))
+        host.write("run/list.csv", "name\nZoé Durand\n")
+        said = host.host("ctl", "fr", "import", "/run/list.csv", "--apply")
+        check(f"chapterctl -s {NODES}/fr/control.sock import undo 1" in said, said)
+
+
 def test_move_out_loses_nothing():
     """HQ is offline, so the final backup has the only copy of the last edits."""
     with Federation() as f, Host() as host:
@@ -279,5 +288,6 @@ if __name__ == "__main__":
             or subprocess.run([*NAMESPACES, "--net", "true"], capture_output=True).returncode != 0):
         skip_all("hosting needs root, namespaces and the package systemd")
     main(test_bad_input_changes_nothing, test_add_can_be_repeated,
-         test_a_chapter_keeps_the_name_hq, test_move_out_loses_nothing, test_move_in_and_restore,
+         test_a_chapter_keeps_the_name_hq, test_advice_names_the_chapter,
+         test_move_out_loses_nothing, test_move_in_and_restore,
          test_hq_is_lost_too)
