@@ -5,7 +5,7 @@ file(GLOB sources CONFIGURE_DEPENDS */*.c */*/*.c)
 list(FILTER sources EXCLUDE REGEX "/client/(library|pg|source/fetch)/")
 add_library(client STATIC ${sources})
 target_link_libraries(client PUBLIC proto chapterd::client
-    PkgConfig::JANSSON PkgConfig::XLSXWRITER PkgConfig::ZIP PkgConfig::EXPAT
+    PkgConfig::JANSSON XLSXWRITER::XLSXWRITER PkgConfig::ZIP PkgConfig::EXPAT
     PkgConfig::IDN2 PkgConfig::MICROHTTPD PkgConfig::ZLIB CSV::CSV UNISTRING::UNISTRING
     Iconv::Iconv m)
 add_executable(chapterctl main.c)

@@ -26,8 +26,8 @@ macro(chapterd_find_module name module package)
     chapterd_require(${name}_FOUND "${what}" "${package}")
 endmacro()
 
-# chapterd_find_library(NAME header library package): find a library that may have no pkg-config
-# file, as NAME::NAME.  If there is such a file, it says where to look.
+# chapterd_find_library(NAME header library package): find a library that may have no usable
+# pkg-config file, as NAME::NAME.  If there is such a file, it only says where to look.
 macro(chapterd_find_library name header library package)
     if(PKG_CONFIG_FOUND)
         pkg_check_modules(PC_${name} QUIET ${library})
@@ -77,7 +77,6 @@ if(CHAPTERD_PROGRAMS)
     chapterd_find_module(CZMQ libczmq>=4.2.1 libczmq-dev)
     chapterd_find_module(ZSTD libzstd>=1.4 libzstd-dev)
     chapterd_find_module(JANSSON jansson>=2.14 libjansson-dev)
-    chapterd_find_module(XLSXWRITER xlsxwriter>=1.1.4 "libxlsxwriter-dev and libminizip-dev")
     chapterd_find_module(ZIP libzip>=1.7 libzip-dev)
     chapterd_find_module(ZLIB zlib zlib1g-dev)
     chapterd_find_module(MICROHTTPD libmicrohttpd>=0.9.75 libmicrohttpd-dev)
@@ -86,6 +85,8 @@ if(CHAPTERD_PROGRAMS)
     chapterd_find_module(EXPAT expat>=2.4.1 libexpat1-dev) # limits entity expansion
     chapterd_find_library(CSV csv.h csv libcsv-dev)
     chapterd_find_library(UNISTRING uninorm.h unistring libunistring-dev)
+    # Its pkg-config file can add minizip's directory, whose zip.h would hide that of libzip.
+    chapterd_find_library(XLSXWRITER xlsxwriter.h xlsxwriter libxlsxwriter-dev)
 
     # daemon/io/store/check.c reads LMDB's pages, which have another layout in version 1.0.
     chapterd_find_library(LMDB lmdb.h lmdb liblmdb-dev)

@@ -15,9 +15,8 @@ from federation import SLOW, check, main
 ROOT = Path(__file__).resolve().parents[2]
 # Each library's pkg-config module, and a header that belongs to it.
 HEADERS = {"libzmq": "zmq.h", "libczmq": "czmq.h", "libsodium": "sodium.h", "libzstd": "zstd.h",
-           "jansson": "jansson.h", "xlsxwriter": "xlsxwriter.h", "libzip": "zip.h",
-           "zlib": "zlib.h", "libmicrohttpd": "microhttpd.h", "libcurl": "curl/curl.h",
-           "libidn2": "idn2.h", "expat": "expat.h"}
+           "jansson": "jansson.h", "libzip": "zip.h", "zlib": "zlib.h", "libidn2": "idn2.h",
+           "libmicrohttpd": "microhttpd.h", "libcurl": "curl/curl.h", "expat": "expat.h"}
 OPTIONAL_HEADERS = {"libseccomp": "seccomp.h", "libpq": "libpq-fe.h", "cmocka": "cmocka.h"}
 LMDB_HEADER = "".join("#define MDB_VERSION_%s\t%%d\n" % x for x in ("MAJOR", "MINOR", "PATCH"))
 
@@ -60,6 +59,21 @@ def test_a_plain_build_needs_no_cmocka_and_no_lmdb_pc():
         provide(Path(name), HEADERS)
         ok, output = configure(Path(name))
         check(ok, output)
+
+
+def test_minizip_is_not_needed_and_does_not_hide_libzip():
+    """libxlsxwriter's pkg-config file may require minizip, which has a zip.h of its own."""
+    for others in ([], ["minizip"]):
+        with tempfile.TemporaryDirectory() as name:
+            folder = Path(name)
+            provide(folder, [*HEADERS, "xlsxwriter", *others])
+            with open(folder / "pc/xlsxwriter.pc", "a") as file:
+                file.write("Requires.private: minizip\n")
+            ok, output = configure(folder)
+            check(ok, output)
+            commands = (folder / "build/compile_commands.json").read_text()
+            check(str(folder / "libzip") in commands, "libzip's headers are not searched")
+            check(str(folder / "minizip") not in commands, "minizip's headers are searched")
 
 
 def test_lmdb_1_is_refused():
@@ -123,7 +137,7 @@ def test_each_library_in_a_place_of_its_own():
         options = []
         for library, headers in (("LMDB", ["lmdb.h"]), ("CSV", ["csv.h"]),
                                  ("UNISTRING", ["unistr.h", "uninorm.h", "unictype.h"]),
-                                 ("Iconv", ["iconv.h"])):
+                                 ("XLSXWRITER", ["xlsxwriter.h"]), ("Iconv", ["iconv.h"])):
             write(folder / library / "lmdb.h", LMDB_HEADER % (0, 9, 35))
             options.append("-D%s_INCLUDE_DIR=%s" % (library, folder / library))
             places.update(dict.fromkeys(headers, folder / library))
@@ -141,5 +155,6 @@ def test_each_library_in_a_place_of_its_own():
 
 
 if __name__ == "__main__":
-    main(test_a_plain_build_needs_no_cmocka_and_no_lmdb_pc, test_lmdb_1_is_refused,
+    main(test_a_plain_build_needs_no_cmocka_and_no_lmdb_pc,
+         test_minizip_is_not_needed_and_does_not_hide_libzip, test_lmdb_1_is_refused,
          test_both_commands_go_on_without_dpkg, test_each_library_in_a_place_of_its_own)
