@@ -168,7 +168,7 @@ static void put_wrapped(FILE *stream, size_t width, const char *first, const cha
         (void)strsep(&rest, " ");
         if (command_length != 0) {
             put_command(&wrap, piece);
-            /* A shell would choke on a remark that is pasted with the command. */
+            /* Put a remark on its own line, so that it is not pasted with the command. */
             if (wrap.width != 0 && rest != NULL && strncmp(rest, "  (", 3) == 0) {
                 rest += 2;
                 break_line(&wrap, "");

@@ -46,9 +46,8 @@ static bool fail(struct pg *pg, const PGresult *result)
         { "25006", FAILURE_READ_ONLY,
           "list the primary server in PGHOST, or turn off default_transaction_read_only" },
         { "40P01", FAILURE_OTHER,
-          "see the server's log for the other session. No data is lost, and \"chapterd-pg "
-          "run\" "
-          "tries again." },
+          "see the server's log for the other session. No data is lost, and "
+          "\"chapterd-pg run\" tries again." },
         { "42501", FAILURE_SETUP,
           "run init as the database administrator (postgres), and all other commands as a "
           "member of the role chapterd_writer" },

@@ -12,11 +12,10 @@
 #include "proto/base/words.h"
 
 #define CLIENT "chapterctl"
-
 #define DAEMON "chapterd"
 #define LOG_REMEDY "remedy=\""
 
-/* Both programs choose their node with -s. */
+/* The programs that choose their node with -s. */
 static const char *const programs[] = { CLIENT, "chapterd-pg" };
 static bool (*node_is_hq)(void);
 

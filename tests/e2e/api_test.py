@@ -233,7 +233,7 @@ def test_unusual_framing():
         post, ana = "POST /api/v1/members HTTP/1.1", b'{"name": "Ana"}'
         for headers in ((chunked, "Content-Length: 15"), (chunked, chunked)):
             equal(exchange(api, post, *headers, body=in_chunks(ana)), 400)
-        # libmicrohttpd 1.0.10 refuses this coding itself, as not implemented.
+        # libmicrohttpd 1.0.10 refuses this transfer coding itself, with status 501.
         code = exchange(api, post, "Transfer-Encoding: gzip, chunked", body=in_chunks(ana))
         check(code in (400, 501), code)
         equal(exchange(api, post[:-1] + "0", chunked, body=in_chunks(ana)), 400)

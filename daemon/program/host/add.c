@@ -48,8 +48,8 @@ static int choose_name(struct add *add, const char *code)
                        "Start with a letter, and do not end with a hyphen.");
         return COMMAND_USAGE;
     }
-    /* The proxy sends hq.DOMAIN to HQ's own web UI.  A chapter that already has this name
-     * is behind a proxy that does not, and can still be restored. */
+    /* The proxy sends hq.DOMAIN to HQ's own web UI.  A chapter that got this name from
+     * an earlier version has backups here, and can still be restored. */
     if (strcmp(name, "hq") == 0 && !hosted_has(add->chapter.backups, ".")) {
         command_error("\"hq\" cannot be the name of a hosted chapter, because that address "
                       "is for HQ's own web UI");
