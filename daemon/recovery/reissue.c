@@ -2,8 +2,8 @@
 /* reissue.c - Re-apply changes that exist only in a state from a closed epoch.
  *
  * The state is either this node's own from before a recovery, or one that a peer offered.
- * Changes that this node's feed lacks are written again.  The operator decides the unclear
- * cases. */
+ * judge.c says which of its changes this node's feed lacks, and those are written again.  The
+ * operator decides the unclear cases. */
 #include "daemon/recovery/reissue.h"
 #include "daemon/gate/gate.h"
 #include "daemon/gate/trail.h"
@@ -22,6 +22,7 @@
 #include "daemon/records/restored.h"
 #include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
+#include "daemon/recovery/judge.h"
 #include "daemon/recovery/rescue.h"
 #include "daemon/recovery/settings.h"
 #include "daemon/trust/roster.h"
@@ -32,8 +33,6 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/mp_fields.h"
-#include "proto/bug.h"
-#include "proto/members/day.h"
 
 #include <string.h>
 
@@ -127,13 +126,6 @@ static enum status reissue(struct node *node, const struct change *offered, unsi
     return gate_reissue(node, &change, out_seq);
 }
 
-static bool is_same(const struct change *offered, unsigned tiers, const struct store_row *held)
-{
-    return slice_equal(offered->value[TIER_FEDERATION], held->value[TIER_FEDERATION]) &&
-           (!(tiers & offered->tiers & held->tiers & TIERS_HQ) ||
-            slice_equal(offered->value[TIER_HQ], held->value[TIER_HQ]));
-}
-
 /* Let lists recognize a member whom the feed no longer has. */
 static enum status note_gone(struct node *node, const struct change *row)
 {
@@ -185,169 +177,14 @@ static enum status keep_withdrawn(struct node *node, const struct change *row)
                : store_put_private(&node->turn->txn, row->id, narrowed[TIER_CHAPTER]);
 }
 
-/* --- deciding ----------------------------------------------------------------------------- */
-
-/* The decision about an offered row, by R21.24, and by R21.27 for this node's own states.
- * Computing it changes nothing. */
-struct outlook {
-    enum epoch_verdict verdict;
-    bool gone;                   /* not held, and at or below the horizon; own states only */
-    bool erased;                 /* erased by `members erase` */
-    bool presumed;               /* presumed erased by a recovery */
-    bool held;                   /* this node's feed has the id */
-    struct store_row row;        /* the held row; valid until the next write */
-    struct store_offered former; /* what is recorded about earlier offers of the id */
-    bool with_hq;
-};
-
-/* Return true if this version, or a later one, has already been decided. */
-static bool was_decided(const struct store_offered *former, uint64_t epoch, uint64_t seq)
-{
-    return former->epoch != 0 && feed_compare(former->epoch, former->seq, epoch, seq) >= 0;
-}
-
-static void judge_gone(const struct change *row, const struct store_retained *state,
-                       struct outlook *out)
-{
-    out->verdict = SURPLUS_NONE;
-    out->gone = !value_is_removal(row->value[TIER_FEDERATION]);
-    if (out->gone && !(state->flags & RETAINED_COPY) && !out->presumed &&
-        !was_decided(&out->former, state->epoch, row->seq))
-        out->verdict = SURPLUS_MANUAL; /* either erased or never sent to a peer */
-}
-
-static void judge_held(struct node *node, const struct change *row,
-                       const struct store_retained *state, struct outlook *out)
-{
-    const struct store_offered *former = &out->former;
-    const struct feed_term term = signing_term(node);
-    const struct epoch_surplus surplus = {
-        .epoch = state->epoch,
-        .seq = row->seq,
-        .with_hq = out->with_hq,
-        .held = out->held,
-        .held_seq = out->held ? out->row.seq[TIER_FEDERATION] : 0,
-        .same = out->held && is_same(row, state->tiers, &out->row),
-        .offered = { former->epoch, former->seq, former->put_seq, former->with_hq },
-        .closed_seq = term.closed_seq,
-        .first_seq = node->signing->epoch_first,
-        .horizon = feeds_own(node)->stored.tier[TIER_FEDERATION].horizon,
-    };
-
-    out->verdict = epoch_surplus(&surplus);
-}
-
-/* R23.18: detect a tally or result signed with another key.  Otherwise the thief of an old key
- * could get the victim to reissue a forged one. */
-static bool is_by_another_key(const struct node *node, const struct change *row)
-{
-    const uint8_t *key = node->self->identity.sign.public_key;
-    const struct slice value = row->value[TIER_FEDERATION];
-    struct tally_record record;
-    struct day day;
-
-    if (row->type == RECORD_DAY)
-        return day_read(value, &day) != OK ||
-               (day.closed && day_result_verify(day.envelope, key) != OK);
-    return row->type == RECORD_TALLY && !BUG(FORMER_KEYS_TALLY_PUT) &&
-           (tally_record_read(value, &record) != OK ||
-            tally_verify(record.envelope, key) != OK);
-}
-
-/* R25.7: check whether the row is surplus even if the horizon has passed it.  An arrival is
- * never removed, so a feed without it has never had the member, and cannot have removed
- * them. */
-static bool outlasts_horizon(struct node *node, const struct change *row,
-                             const struct store_retained *state)
-{
-    const uint32_t mine = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
-    uint8_t arrival[ID_SIZE];
-    struct store_offered offered;
-    struct store_row found;
-
-    if (row->type != RECORD_MEMBER)
-        return retained_outlasts_horizon(node->self->code, row);
-    if (value_is_removal(row->value[TIER_FEDERATION]) || BUG(TAKEN_IN_BEHIND_HORIZON))
-        return false;
-    erased_record_id(RECORD_ARRIVAL, row->id, arrival);
-    /* The arrival of an edited member is the earlier row, so it has just been put again. */
-    return store_get_row(&node->turn->txn, state->generation, arrival, &found) == OK &&
-           (store_get_row(&node->turn->txn, mine, arrival, &found) == NOT_FOUND ||
-            (store_get_offered(&node->turn->txn, arrival, &offered) == OK &&
-             offered.epoch != 0 && offered.put_seq != 0));
-}
-
-/* R24.17: check whether the row is of a member who has left since that state. */
-static bool has_left_since(struct node *node, const struct change *row,
-                           const struct store_retained *state)
-{
-    const struct trail_stop here = trail_here(node, row->id);
-    uint8_t departure[ID_SIZE];
-    struct trail_stop later;
-    struct store_row found;
-    bool is_member = false;
-
-    if (row->type != RECORD_MEMBER || value_is_removal(row->value[TIER_FEDERATION]) ||
-        trail_is_member(node, &here, &is_member) != OK || is_member ||
-        trail_follow(node, RECORD_DEPARTURE, &here, &later) != OK)
-        return false;
-    erased_record_id(RECORD_DEPARTURE, row->id, departure);
-    return store_get_row(&node->turn->txn, state->generation, departure, &found) == NOT_FOUND;
-}
-
-static enum status judge_surplus(struct node *node, const struct change *row,
-                                 const struct store_retained *state, struct outlook *out)
-{
-    const struct store_feed_tier *mine = &feeds_own(node)->stored.tier[TIER_FEDERATION];
-    enum erased_how erased = ERASED_NOT;
-    enum status status = erased_find(node, ERASED_ID, slice_of(row->id, ID_SIZE), &erased);
-
-    memset(out, 0, sizeof *out);
-    if (status != OK ||
-        (status = store_get_offered(&node->turn->txn, row->id, &out->former)) != OK)
-        return status;
-    out->erased = erased == ERASED_HERE;
-    out->presumed = erased == ERASED_PRESUMED;
-    out->with_hq = state->tiers & row->tiers & TIERS_HQ;
-    out->verdict = SURPLUS_NONE;
-    if (is_by_another_key(node, row) || row->type == RECORD_LOCAL_SETTINGS)
-        return OK;
-    /* R21.24 a */
-    if ((out->erased && !value_is_removal(row->value[TIER_FEDERATION])) ||
-        has_left_since(node, row, state))
-        return OK;
-    status = store_get_row(&node->turn->txn, mine->generation, row->id, &out->row);
-    if (status != OK && status != NOT_FOUND)
-        return status;
-    out->held = status == OK;
-    /* Dealing with the tombstone would store the erased id again. */
-    if (out->erased && (!out->held || value_is_removal(out->row.value[TIER_FEDERATION])))
-        return OK;
-    const int rank = out->held ? retained_compare_rank(row, &out->row) : 0;
-
-    /* These are never removed or replaced. */
-    if (row->type == RECORD_TALLY || row->type == RECORD_SHARE ||
-        row->type == RECORD_REVOCATION)
-        out->verdict = out->held ? SURPLUS_NONE : SURPLUS_REISSUE;
-    else if (!out->held && out->former.epoch == 0 && outlasts_horizon(node, row, state))
-        out->verdict = SURPLUS_REISSUE;
-    else if (rank != 0) /* R25.7 */
-        out->verdict = rank > 0 ? SURPLUS_REISSUE : SURPLUS_NONE;
-    else if (!out->held && row->seq <= mine->horizon && (state->flags & RETAINED_OWN))
-        judge_gone(row, state, out);
-    else
-        judge_held(node, row, state, out);
-    return OK;
-}
-
 /* --- issuing again ------------------------------------------------------------------------ */
 
 /* R21.26 */
 static enum status remember(struct node *node, const struct change *row, uint64_t epoch,
-                            const struct outlook *outlook, uint64_t put_seq)
+                            const struct judgment *judgment, uint64_t put_seq)
 {
     const struct store_offered offered = {
-        .epoch = epoch, .seq = row->seq, .put_seq = put_seq, .with_hq = outlook->with_hq
+        .epoch = epoch, .seq = row->seq, .put_seq = put_seq, .with_hq = judgment->with_hq
     };
 
     return store_put_offered(&node->turn->txn, row->id, &offered);
@@ -372,28 +209,28 @@ static enum status remove_departed(struct node *node, const struct change *row,
 
 /* An offer without tier hq leaves the record with older values there. */
 static enum status note_uncertain(struct node *node, const struct change *row,
-                                  const struct outlook *outlook)
+                                  const struct judgment *judgment)
 {
-    return outlook->with_hq ? uncertain_end(node, row->id)
-                            : uncertain_begin(node, row->id, row->seq);
+    return judgment->with_hq ? uncertain_end(node, row->id)
+                             : uncertain_begin(node, row->id, row->seq);
 }
 
 static enum status reissue_row(struct node *node, const struct change *row,
                                const struct store_retained *state,
-                               const struct outlook *outlook)
+                               const struct judgment *judgment)
 {
     uint64_t put_seq = 0;
     enum status status =
-        reissue(node, row, state->tiers, outlook->held ? &outlook->row : NULL, &put_seq);
+        reissue(node, row, state->tiers, judgment->held ? &judgment->row : NULL, &put_seq);
 
-    if (status == OK && outlook->presumed && !value_is_removal(row->value[TIER_FEDERATION]))
+    if (status == OK && judgment->presumed && !value_is_removal(row->value[TIER_FEDERATION]))
         status = erased_not_presumed(node, row->id);
     if (status != OK || (status = lapse_recover(node, row)) != OK ||
-        (status = note_uncertain(node, row, outlook)) != OK ||
+        (status = note_uncertain(node, row, judgment)) != OK ||
         (status = remove_departed(node, row, state)) != OK)
         return status;
     node->turn->counters.reissued++;
-    return remember(node, row, state->epoch, outlook, put_seq);
+    return remember(node, row, state->epoch, judgment, put_seq);
 }
 
 /* R21.25: give a stand-in the tier hq that it lacks.  This is not an edit, so later offers are
@@ -422,7 +259,7 @@ static enum status complete_stand_in(struct node *node, const struct change *row
         return OK; /* too large, so the member stays in the alarm */
     whole.value[TIER_FEDERATION] = held.value[TIER_FEDERATION];
     whole.value[TIER_HQ] = mp_writer_bytes(&writer);
-    if (is_same(&whole, TIERS_BOTH, &held))
+    if (judge_is_same(&whole, TIERS_BOTH, &held))
         return uncertain_end(node, row->id);
     if ((status = store_get_offered(txn, row->id, &put)) != OK)
         return status;
@@ -441,7 +278,7 @@ static enum status look_at(struct node *node, const struct change *row,
                            const struct store_retained *state, struct presumption *presumption,
                            bool *out_manual)
 {
-    struct outlook outlook;
+    struct judgment judgment;
     enum status status;
 
     if (row->type == RECORD_LOCAL_SETTINGS)
@@ -450,30 +287,30 @@ static enum status look_at(struct node *node, const struct change *row,
         ((status = note_gone(node, row)) != OK || (status = erased_recall(node, row)) != OK ||
          (status = keep_withdrawn(node, row)) != OK))
         return status;
-    if (has_left_since(node, row, state))
+    if (judge_has_left_since(node, row, state))
         return store_delete_private(&node->turn->txn, row->id);
-    if ((status = judge_surplus(node, row, state, &outlook)) != OK)
+    if ((status = judge_surplus(node, row, state, &judgment)) != OK)
         return status;
     const bool comes_back =
-        outlook.verdict == SURPLUS_REISSUE && !value_is_removal(row->value[TIER_FEDERATION]);
+        judgment.verdict == SURPLUS_REISSUE && !value_is_removal(row->value[TIER_FEDERATION]);
 
     if ((state->flags & RETAINED_OWN) && !comes_back &&
         (status = drop_private(node, row)) != OK)
         return status;
-    switch (outlook.verdict) {
+    switch (judgment.verdict) {
     case SURPLUS_NONE:
-        return outlook.gone && (state->flags & RETAINED_COPY)
+        return judgment.gone && (state->flags & RETAINED_COPY)
                    ? presumption_apply(node, presumption, row)
                    : OK;
     case SURPLUS_MANUAL:
         *out_manual = true;
         return OK;
     case SURPLUS_NOTED:
-        if ((status = note_uncertain(node, row, &outlook)) != OK)
+        if ((status = note_uncertain(node, row, &judgment)) != OK)
             return status;
-        return remember(node, row, state->epoch, &outlook, outlook.former.put_seq);
+        return remember(node, row, state->epoch, &judgment, judgment.former.put_seq);
     case SURPLUS_REISSUE:
-        return reissue_row(node, row, state, &outlook);
+        return reissue_row(node, row, state, &judgment);
     }
     return INVALID;
 }
@@ -555,7 +392,7 @@ static enum status look_through(struct node *node, const struct store_retained *
         if ((status = complete_stand_in(node, &row)) == OK && !is_closed &&
             (row.tiers & TIERS_FEDERATION) &&
             (row.seq > horizon || row.seq > term.closed_seq ||
-             outlasts_horizon(node, &row, state)))
+             judge_outlasts_horizon(node, &row, state)))
             status = look_at(node, &row, state, &presumption, out_manual);
     if (status == OK)
         status = rows_status(rows);
@@ -623,14 +460,14 @@ void reissue_own(struct node *node)
 
 typedef enum status manual_visit(void *context, const struct change *row,
                                  const struct store_retained *retained,
-                                 const struct outlook *outlook);
+                                 const struct judgment *judgment);
 
 /* Visit the rows of one state that await the operator's decision. */
 static enum status visit_manual(struct node *node, const struct store_retained *retained,
                                 manual_visit *visit, void *context)
 {
     struct rows *rows = rows_open(node, retained->generation, retained->tiers, 0);
-    struct outlook outlook;
+    struct judgment judgment;
     struct change row;
     enum status status = OK;
 
@@ -639,9 +476,9 @@ static enum status visit_manual(struct node *node, const struct store_retained *
     while (status == OK && rows_next(rows, &row)) {
         if (!(row.tiers & TIERS_FEDERATION))
             continue;
-        status = judge_surplus(node, &row, retained, &outlook);
-        if (status == OK && outlook.verdict == SURPLUS_MANUAL)
-            status = visit(context, &row, retained, &outlook);
+        status = judge_surplus(node, &row, retained, &judgment);
+        if (status == OK && judgment.verdict == SURPLUS_MANUAL)
+            status = visit(context, &row, retained, &judgment);
     }
     if (status == OK)
         status = rows_status(rows);
@@ -676,14 +513,14 @@ struct listing {
 
 static enum status list_one(void *context, const struct change *row,
                             const struct store_retained *retained,
-                            const struct outlook *outlook)
+                            const struct judgment *judgment)
 {
     const struct listing *listing = context;
     struct surplus_item item = { .row = row, .epoch = retained->epoch, .here = SURPLUS_GONE };
 
-    if (outlook->held)
-        item.here = value_is_removal(outlook->row.value[TIER_FEDERATION]) ? SURPLUS_REMOVED
-                                                                          : SURPLUS_OTHER;
+    if (judgment->held)
+        item.here = value_is_removal(judgment->row.value[TIER_FEDERATION]) ? SURPLUS_REMOVED
+                                                                           : SURPLUS_OTHER;
     return listing->visit(listing->context, &item);
 }
 
@@ -716,7 +553,7 @@ struct decision {
 
 static enum status decide_one(void *context, const struct change *row,
                               const struct store_retained *retained,
-                              const struct outlook *outlook)
+                              const struct judgment *judgment)
 {
     struct decision *decision = context;
     enum status status = OK;
@@ -727,10 +564,10 @@ static enum status decide_one(void *context, const struct change *row,
     }
     decision->done++;
     if (decision->adopt)
-        return reissue_row(decision->node, row, retained, outlook);
-    if (outlook->gone)
+        return reissue_row(decision->node, row, retained, judgment);
+    if (judgment->gone)
         status = presumption_apply(decision->node, decision->presumption, row);
-    return status == OK ? remember(decision->node, row, retained->epoch, outlook, 0) : status;
+    return status == OK ? remember(decision->node, row, retained->epoch, judgment, 0) : status;
 }
 
 /* Drop the state once none of its rows awaits a decision. */
