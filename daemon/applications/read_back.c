@@ -73,48 +73,99 @@ static bool has_lost_application(struct node *node, const char *code,
            state.applied_s <= updated_s + APPLIED_AHEAD_S;
 }
 
-/* A chapter that was dropped has kept an earlier layer than its version says. */
+/* Check whether the member has the restored copy's version, or one that the restore lost. */
+static bool is_witness(struct node *node, const char *code, const struct reading *reading,
+                       const struct linked_member *member)
+{
+    if (member->version == 0)
+        return has_lost_application(node, code, &reading->record, member->state);
+    if (member->version < reading->note.kept)
+        return false;                             /* the restored copy is newer */
+    return member->version <= reading->note.lost; /* or HQ has sent it since the restore */
+}
+
+/* Check whether the person no longer names the member's chapter. */
+static bool is_dropped(const struct linked_member *member)
+{
+    if (member->state.known)
+        return member->state.dropped;
+    return member->link == HQ_LINK_ENDED; /* an older version wrote the row */
+}
+
+static unsigned order_of(const struct linked_member *member)
+{
+    if (is_dropped(member))
+        return DROPPED;
+    /* Versions before 1.5.0 keep no rank, so the home comes first. */
+    return TIES * member->state.rank + (member->link == HQ_LINK_HOME ? TIE_HOME : TIE_LINKED);
+}
+
+/* Check whether the member's layer is the best one so far. */
+static bool has_best_layer(const struct reading *reading, const struct linked_member *member)
+{
+    const struct uncertain *note = &reading->note;
+    const bool found_lost_version = note->read > note->kept;
+    const bool found_any_version = note->kept != 0 || note->read != 0;
+
+    /* A layer of unknown age is the last resort. */
+    if (member->version == 0)
+        return !found_lost_version && reading->feed == NO_PEER;
+    /* A chapter that was dropped has kept an earlier layer than its version says. */
+    if (is_dropped(member))
+        return !found_any_version && member->version > reading->best.version;
+    return member->version > note->read;
+}
+
+/* A dropped member gets no new version, and must not drop the chapter again later.  Return
+ * false if the drop has been read before. */
+static bool note_drop(struct uncertain *note, const char *code, uint64_t version)
+{
+    char mark[FIELD_NAME_MAX];
+
+    (void)snprintf(mark, sizeof mark, FIELD_INTERNAL_PREFIX "dropped:%s", code);
+    if (uncertain_is_settled(note, slice_of_text(mark)))
+        return false;
+    if (version > note->kept)
+        uncertain_settle(note, slice_of_text(mark));
+    return true;
+}
+
+/* Collect the choice and the layer of a member who knows more than the restored copy. */
+static void collect(struct reading *reading, const char *code, uint32_t feed,
+                    const struct linked_member *member)
+{
+    choose(reading, code, order_of(member), true);
+    text_add(reading->applied, sizeof reading->applied, "%s:%" PRIu64 " ", code,
+             member->state.applied_s);
+    if (member->version == 0 ||
+        member->version > application_version(reading->record.value[TIER_HQ]))
+        reading->is_behind = true;
+    if (has_best_layer(reading, member)) {
+        reading->feed = feed;
+        reading->best = *member;
+    }
+}
+
+/* Read the person's member in one chapter. */
 static void look_at(struct node *node, const char *code, struct reading *reading)
 {
     const uint32_t feed = feeds_find(node, code);
     struct uncertain *note = &reading->note;
     struct linked_member member;
-    char mark[FIELD_NAME_MAX];
 
-    if (strcmp(link_facts_receiver(node, code), code) != 0 ||
-        !hq_links_find(node, feed, reading->record.id, &member) ||
-        (member.version == 0 ? !has_lost_application(node, code, &reading->record, member.state)
-                             : member.version < note->kept || member.version > note->lost))
+    if (strcmp(link_facts_receiver(node, code), code) != 0)
+        return; /* the chapter is revoked or dissolved */
+    if (!hq_links_find(node, feed, reading->record.id, &member))
         return;
-    const bool dropped =
-        member.state.known ? member.state.dropped : member.link == HQ_LINK_ENDED;
+    if (!is_witness(node, code, reading, &member))
+        return;
+    if (is_dropped(&member) && !note_drop(note, code, member.version))
+        return;
+    const bool knows_more = member.version == 0 || member.version > note->kept;
 
-    /* A dropped member gets no new version, and must not drop the chapter again later. */
-    (void)snprintf(mark, sizeof mark, FIELD_INTERNAL_PREFIX "dropped:%s", code);
-    if (dropped && uncertain_is_settled(note, slice_of_text(mark)))
-        return;
-    if (dropped && member.version > note->kept)
-        uncertain_settle(note, slice_of_text(mark));
-    if (member.version > note->kept || member.version == 0) {
-        /* Versions before 1.5.0 keep no rank, so the home comes first. */
-        choose(reading, code,
-               dropped ? DROPPED
-                       : TIES * member.state.rank +
-                             (member.link == HQ_LINK_HOME ? TIE_HOME : TIE_LINKED),
-               true);
-        text_add(reading->applied, sizeof reading->applied, "%s:%" PRIu64 " ", code,
-                 member.state.applied_s);
-        reading->is_behind |=
-            member.version == 0 ||
-            member.version > application_version(reading->record.value[TIER_HQ]);
-        if (member.version == 0 ? note->read <= note->kept && reading->feed == NO_PEER
-            : dropped ? note->kept + note->read == 0 && member.version > reading->best.version
-                      : member.version > note->read) {
-            reading->feed = feed;
-            reading->best = member;
-        }
-    }
-    if (!dropped)
+    if (knows_more)
+        collect(reading, code, feed, &member);
+    if (!is_dropped(&member))
         note->read = MAX(note->read, member.version);
 }
 
@@ -155,21 +206,71 @@ static int compare_names(const void *a, const void *b)
                          ((const struct layer_field *)b)->name);
 }
 
-/* Write the fields of tier hq that the layer decides.  A missing one was deleted at HQ, unless
- * the chapter keeps it to itself. */
+/* The tier settings of the chapter with the best layer. */
+struct their_tiers {
+    bool known;
+    struct tier_config config;
+};
+
+static bool is_in_tier(const struct tier_config *config, struct slice name, enum tier tier)
+{
+    const struct slice no = slice_of_text("\xa2no"); /* the only shared value of "mail" */
+
+    return tiers_of_value(config, name, no, false) == tier;
+}
+
+/* Check whether the layer decides this field of HQ's record. */
+static bool is_read_back(struct node *node, const struct reading *reading, struct slice name)
+{
+    const struct slice published[TIERS_ALL] = { reading->record.value[TIER_FEDERATION] };
+
+    if (!applicant_is_shared(name))
+        return false; /* HQ never sends it */
+    if (uncertain_is_settled(&reading->note, name))
+        return false; /* it was edited since the restore */
+    if (!is_in_tier(node->tier_config, name, TIER_HQ))
+        return false;                                /* only tier hq was lost */
+    return history_field(published, name).size == 0; /* or tier federation has kept it */
+}
+
+/* Return HQ's value of the field, as far as the member's row tells. */
+static struct slice hq_text(const struct reading *reading, const struct their_tiers *theirs,
+                            const struct layer_field *field)
+{
+    if (!reading->best.state.known)
+        return field->shown; /* an older version wrote the row, without layers */
+    if (!slice_is_text(field->name, "mail"))
+        return field->hq;
+    /* An older version may have written the row, and may not say whose "mail" it shows. */
+    const bool may_be_hqs =
+        !theirs->known || mp_map_get(reading->record.value[TIER_HQ], "mail").size != 0;
+
+    return may_be_hqs ? field->shown : field->hq;
+}
+
+/* Check whether a field that the layer lacks was deleted at HQ. */
+static bool was_deleted(const struct their_tiers *theirs, struct slice name)
+{
+    if (slice_is_text(name, "name"))
+        return false; /* every record has a name */
+    if (!theirs->known && !tiers_is_fixed(name))
+        return false; /* the chapter may keep the field to itself */
+    return !is_in_tier(&theirs->config, name, TIER_CHAPTER);
+}
+
+/* Write the fields of tier hq that the best layer decides, with nil for a deleted one. */
 static void write_layer(struct node *node, const struct reading *reading,
                         struct mp_writer *writer)
 {
-    const struct slice *stored = reading->record.value;
-    struct mp_fields old = mp_fields_of(stored[TIER_HQ], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
-    struct tier_config theirs;
+    struct mp_fields old =
+        mp_fields_of(reading->record.value[TIER_HQ], RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+    struct their_tiers theirs;
     struct layers layers;
     struct change row;
 
     if (!typed_records_get(node, reading->feed, RECORD_MEMBER, reading->best.id, &row))
         return;
-    const bool knows_tiers = settings_tiers_of(node, reading->feed, &theirs);
-
+    theirs.known = settings_tiers_of(node, reading->feed, &theirs.config);
     layers_read((struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },
                 &layers);
     if (reading->best.version == 0 && !link_has_hq_layer(&layers))
@@ -181,27 +282,17 @@ static void write_layer(struct node *node, const struct reading *reading,
     qsort(layers.fields, layers.count, sizeof *layers.fields, compare_names);
     for (size_t i = 0; i < layers.count; i++) {
         const struct slice name = layers.fields[i].name;
-        /* An older version may have written the row, and may not say whose "mail" it shows. */
-        const bool may_be_hqs = slice_is_text(name, "mail") &&
-                                (!knows_tiers || mp_map_get(stored[TIER_HQ], "mail").size != 0);
-        const struct slice text = !reading->best.state.known || may_be_hqs
-                                      ? layers.fields[i].shown
-                                      : layers.fields[i].hq;
-        const struct slice no = slice_of_text("\xa2no"); /* the only shared value of "mail" */
+        const struct slice text = hq_text(reading, &theirs, &layers.fields[i]);
 
-        if (!applicant_is_shared(name) || uncertain_is_settled(&reading->note, name) ||
-            tiers_of_value(node->tier_config, name, no, false) != TIER_HQ ||
-            history_field((struct slice[TIERS_ALL]){ stored[TIER_FEDERATION] }, name).size !=
-                0 ||
-            (text.size == 0 &&
-             (!(knows_tiers || tiers_is_fixed(name)) || slice_is_text(name, "name") ||
-              tiers_of_value(&theirs, name, no, false) == TIER_CHAPTER)))
+        if (!is_read_back(node, reading, name))
             continue;
-        mp_write_str(writer, name);
-        if (text.size == 0)
-            mp_write_nil(writer);
-        else
+        if (text.size != 0) {
+            mp_write_str(writer, name);
             mp_write_str(writer, text);
+        } else if (was_deleted(&theirs, name)) {
+            mp_write_str(writer, name);
+            mp_write_nil(writer);
+        }
     }
     mp_map_end(writer, map);
 }
