@@ -116,58 +116,129 @@ static int32_t last_day(struct node *node, const struct write_op *op,
     return MIN(day, today);
 }
 
+/* A stored change to a member who is a former one before or after it. */
+struct step {
+    const struct write_op *op;
+    const struct write_scratch *scratch; /* has the values before the change */
+    const struct slice *after;
+    const uint8_t *id;
+    bool was_former, is_former;
+    int32_t today;
+    int32_t expires;    /* of the membership that has ended, or DATE_MAX */
+    struct ended shown; /* what the new row says without a note */
+};
+
+/* Check whether the membership that has ended is the one that the old row had. */
+static bool is_same_term(const struct step *step)
+{
+    if (step->op->source == FROM_MERGE)
+        return false; /* the dates may be the other record's */
+    if (policy_of(step->op)->link == LINK_SET)
+        return true; /* a new end date is only late news from the other side */
+    if (step->expires == DATE_MAX)
+        return true; /* no other end date is given */
+    return step->expires == history_date(step->scratch->old, "expires", DATE_MAX);
+}
+
+/* Follow a change to someone who was already a former member. */
+static struct ended carry_over(struct node *node, const struct step *step)
+{
+    const struct slice *before = step->scratch->old;
+    struct ended known = read_row(before, step->scratch->old_seq,
+                                  changed_of(before[TIER_FEDERATION], step->today));
+
+    read_note(node, step->id, known.status_s, step->today, &known);
+    if (!step->is_former)
+        return known; /* an undo of the return will need it */
+    const bool same_status =
+        slice_equal(history_text(before, "status"), history_text(step->after, "status"));
+    struct ended ended = is_same_term(step) ? known : step->shown;
+
+    ended.status_s = same_status ? known.status_s : step->shown.status_s;
+    return ended;
+}
+
+/* Work out the end of the membership, as it is known after the change. */
+static struct ended ended_after(struct node *node, const struct step *step)
+{
+    const struct write_scratch *scratch = step->scratch;
+    const bool comes_back = step->op->source == FROM_UNDO || scratch->removed;
+    struct ended ended = step->shown;
+
+    if (step->was_former)
+        return carry_over(node, step);
+    if (comes_back) {
+        read_note(node, step->id, 0, step->today, &ended);
+        return ended;
+    }
+    if (!scratch->exists || !is_same_term(step))
+        return ended; /* only the new row describes this membership */
+    ended.day = last_day(node, step->op, step->after, step->today);
+    ended.entered = changed_of(scratch->old[TIER_FEDERATION], step->today);
+    return ended;
+}
+
+/* An import, a punctual lapse and a renewal need no note. */
+static bool needs_note(const struct step *step, struct ended ended)
+{
+    const bool is_new = !step->scratch->exists;
+
+    if (step->today != today_by_clock())
+        return true; /* the clock is behind, so the row's time is too early */
+    if (step->was_former && step->is_former)
+        return true; /* the row's time is that of a later edit */
+    if (step->is_former && !is_new && ended_is_backdated(step->shown))
+        return true; /* the row alone would make a late lapse look like a mistake */
+    if (is_new && step->op->source == FROM_LIST)
+        return false; /* the imported row is all that is known */
+    return ended.day != step->expires;
+}
+
+static enum status put_note(struct node *node, const struct step *step, struct ended ended)
+{
+    const uint64_t note[NOTE_NUMBERS] = { htobe64(step->shown.status_s),
+                                          htobe64((uint64_t)ended.day),
+                                          htobe64((uint64_t)ended.entered), htobe64(ended.seq),
+                                          htobe64(ended.status_s) };
+    char key[META_NAME_SIZE];
+
+    return store_put_meta(&node->turn->txn, key_of(step->id, key), slice_of(note, sizeof note));
+}
+
+static enum status delete_note(struct node *node, const uint8_t id[ID_SIZE])
+{
+    char key[META_NAME_SIZE];
+
+    return store_delete_meta(&node->turn->txn, key_of(id, key));
+}
+
 enum status ended_note(struct node *node, const struct write_op *op,
                        const struct write_result *result)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
-    const struct slice *before = scratch->old;
     const struct slice after[TIERS_ALL] = { fields_value(scratch, TIER_FEDERATION),
                                             fields_value(scratch, TIER_HQ),
                                             fields_value(scratch, TIER_CHAPTER) };
-    const bool was_former = ended_is_former(before[TIER_FEDERATION]);
-    const bool is_former = ended_is_former(after[TIER_FEDERATION]);
-    char key[META_NAME_SIZE];
+    struct step step = { .op = op,
+                         .scratch = scratch,
+                         .after = after,
+                         .id = result->id,
+                         .was_former = ended_is_former(scratch->old[TIER_FEDERATION]),
+                         .is_former = ended_is_former(after[TIER_FEDERATION]) };
 
     if (op->source == FROM_ERASURE)
-        return store_delete_meta(&node->turn->txn, key_of(result->id, key));
-    if (op->recovered != NULL || (!was_former && !is_former))
+        return delete_note(node, result->id);
+    if (op->recovered != NULL)
+        return OK; /* a recovery only repeats an earlier change */
+    if (!step.was_former && !step.is_former)
         return OK;
     /* Of two doubtful clocks, the later one erases nobody too early. */
-    const int32_t today = MAX(today_stamp_date(node), today_by_clock());
-    const int32_t changed = changed_of(before[TIER_FEDERATION], today);
-    const int32_t expires = history_date(is_former ? after : before, "expires", DATE_MAX);
-    const bool same_term =
-        op->source != FROM_MERGE && (policy_of(op)->link == LINK_SET || expires == DATE_MAX ||
-                                     expires == history_date(before, "expires", DATE_MAX));
-    const struct ended shown = read_row(after, result->seq, today);
-    struct ended ended = shown;
+    step.today = MAX(today_stamp_date(node), today_by_clock());
+    step.expires = history_date(step.is_former ? after : scratch->old, "expires", DATE_MAX);
+    step.shown = read_row(after, result->seq, step.today);
+    const struct ended ended = ended_after(node, &step);
 
-    if (was_former) {
-        struct ended known = read_row(before, scratch->old_seq, changed);
-
-        read_note(node, result->id, known.status_s, today, &known);
-        if (same_term || !is_former)
-            ended = known;
-        ended.status_s = !is_former || slice_equal(history_text(before, "status"),
-                                                   history_text(after, "status"))
-                             ? known.status_s
-                             : shown.status_s;
-    } else if (op->source == FROM_UNDO || scratch->removed) {
-        read_note(node, result->id, 0, today, &ended);
-    } else if (scratch->exists && same_term) {
-        ended.day = last_day(node, op, after, today);
-        ended.entered = changed;
-    }
-    /* An import, a punctual lapse and a renewal need no note. */
-    if ((ended.day == expires || (op->source == FROM_LIST && !scratch->exists)) &&
-        today == today_by_clock() && !(was_former && is_former) &&
-        !(is_former && scratch->exists && ended_is_backdated(shown)))
-        return scratch->exists ? store_delete_meta(&node->turn->txn, key_of(result->id, key))
-                               : OK;
-    const uint64_t note[NOTE_NUMBERS] = { htobe64(shown.status_s), htobe64((uint64_t)ended.day),
-                                          htobe64((uint64_t)ended.entered), htobe64(ended.seq),
-                                          htobe64(ended.status_s) };
-
-    return store_put_meta(&node->turn->txn, key_of(result->id, key),
-                          slice_of(note, sizeof note));
+    if (needs_note(&step, ended))
+        return put_note(node, &step, ended);
+    return scratch->exists ? delete_note(node, result->id) : OK;
 }
