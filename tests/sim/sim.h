@@ -389,6 +389,9 @@ void sim_explain_rules(void);
 /* Search the node's data file and redo log for some bytes, or for a member's id and names. */
 bool sim_files_have(int index, struct slice wanted);
 bool sim_files_tell(int index, const struct sim_op *op);
+/* Check whether the node's feed has the member's erasure record, and some node has yet to
+ * confirm the purge. */
+bool sim_recalled_erasure_waits(struct node *node, const uint8_t id[ID_SIZE]);
 void sim_check_rules_final(void); /* once all agree, at rest */
 /* sim_load.c */
 struct sim_request *sim_open_request(int node);

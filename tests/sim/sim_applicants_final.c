@@ -233,7 +233,9 @@ static bool is_purged_for(struct node *node, const uint8_t id[ID_SIZE])
     const enum status status = erase_report(node, id, &report);
 
     store_abort(&node->turn->txn);
-    return status == NOT_FOUND || (status == OK && report.waiting_count == 0);
+    if (status == NOT_FOUND)
+        return !sim_recalled_erasure_waits(node, id);
+    return status == OK && report.waiting_count == 0;
 }
 
 /* Like HQ's report, wait for the purge of each chapter's member too. */

@@ -6,9 +6,12 @@
 
 #include "daemon/erasure/erase.h"
 #include "daemon/erasure/purge.h"
+#include "daemon/own/horizon.h"
 #include "daemon/own/keys.h"
 #include "daemon/own/tiers.h"
+#include "daemon/records/erased.h"
 #include "daemon/records/retained.h"
+#include "daemon/records/rows.h"
 #include "daemon/recovery/retained_offers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -367,16 +370,35 @@ static bool only_second_confirmed(const struct sim_op *op)
            store_begin_read(sim->node->turn->store, &txn) == OK && !says_cleared(&txn, sim, op);
 }
 
+/* A directory that never had the member has no report until its operator repeats the command.
+ * The purge that the signed record stands for must be confirmed all the same. */
+bool sim_recalled_erasure_waits(struct node *node, const uint8_t id[ID_SIZE])
+{
+    const uint64_t horizon = feeds_own_mark(node)->horizon;
+    uint64_t seq = node->horizon->withdrawn > horizon ? node->horizon->withdrawn : horizon;
+    uint8_t record[ID_SIZE];
+    struct store_row row;
+    bool waits = false;
+
+    erased_record_id(RECORD_ERASURE, id, record);
+    if (rows_get(node, node->feeds->own, TIER_FEDERATION, RECORD_ERASURE, record, &row) == OK) {
+        if (row.seq[TIER_FEDERATION] < seq) /* a later horizon may await the daily purge */
+            seq = row.seq[TIER_FEDERATION];
+        waits = erase_progress(node, seq, &report) != OK || report.waiting_count != 0;
+    }
+    store_abort(&node->turn->txn);
+    return waits;
+}
+
 static bool everybody_confirmed(struct sim_op *op)
 {
     struct node *node = world.nodes[op->origin].node;
     const enum status status = erase_report(node, op->id, &report);
 
     store_abort(&node->turn->txn);
-    /* A new directory has the signed record, but no report. */
     if (status == NOT_FOUND && world.restored[op->origin] &&
         sim_knows_erasure(op->origin, op->origin, op->id))
-        return true;
+        return !sim_recalled_erasure_waits(node, op->id);
     if (status == NOT_FOUND && op->erasure == ERASED && !op->erasure_lost && world.losses < 2)
         return false;
     if (status == NOT_FOUND) {
