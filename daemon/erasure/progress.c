@@ -47,18 +47,24 @@ static bool database_lags(const struct node *node, const struct database *databa
     return false;
 }
 
-/* R13.19: a closed epoch may have gone further than this node knew when it began the next.  A
- * later epoch is one that HQ has signed for a revoked chapter, and a frozen one has two
- * histories. */
-static bool is_of_other_history(const struct node *node, uint32_t feed,
-                                const struct store_purged *purged, uint64_t seq)
+/* R13.19: lower a confirmation of this node's feed to the part that is in the feed's history.  A
+ * closed epoch may have gone further than this node knew when it began the next.  A later epoch
+ * is one that HQ has signed for a revoked chapter, and a frozen one has two histories. */
+static enum status limit_to_history(const struct node *node, struct store_txn *txn,
+                                    struct store_purged *purged)
 {
-    const uint64_t epoch = feeds_own_mark(node)->epoch;
+    const struct feed_mark *mine = feeds_own_mark(node);
+    uint64_t limit = purged->seq;
+    enum status status = OK;
 
-    return feed == node->feeds->own && !BUG(CONFIRMED_IN_ANY_EPOCH) &&
-           (feed_frozen(&feeds_own(node)->replica.feed, purged->epoch) ||
-            (purged->epoch > epoch && purged->seq > feeds_own_mark(node)->seq) ||
-            (purged->epoch < epoch && seq > signing_term(node).closed_seq));
+    if (feed_frozen(&feeds_own(node)->replica.feed, purged->epoch) ||
+        (purged->epoch > mine->epoch && purged->seq > mine->seq))
+        limit = 0;
+    else if (purged->epoch < mine->epoch)
+        status = signing_closed_seq(node, txn, purged->epoch, &limit);
+    if (limit < purged->seq)
+        purged->seq = limit;
+    return status;
 }
 
 static enum status has_confirmed(const struct node *node, struct store_txn *txn,
@@ -73,10 +79,11 @@ static enum status has_confirmed(const struct node *node, struct store_txn *txn,
         if (needed(node, report, feed) == 0)
             continue;
         status = store_get_purged(txn, code, node->feeds->list[feed]->stored.origin, &purged);
+        if (status == OK && feed == node->feeds->own && !BUG(CONFIRMED_IN_ANY_EPOCH))
+            status = limit_to_history(node, txn, &purged);
         if (status != OK && status != NOT_FOUND)
             return status;
-        *out_confirmed = status == OK && purged.seq >= needed(node, report, feed) &&
-                         !is_of_other_history(node, feed, &purged, needed(node, report, feed));
+        *out_confirmed = status == OK && purged.seq >= needed(node, report, feed);
     }
     return OK;
 }

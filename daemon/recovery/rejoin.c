@@ -348,6 +348,8 @@ enum status rejoin_begin(struct node *node, uint64_t copy_s)
     digest_sum_clear(&rejoin.hq_sum);
     status = forget_offered(node);
     if (status == OK)
+        status = signing_note_closed(node);
+    if (status == OK)
         status = retained_known(node, rejoin.federation, &rejoin.known);
     if (status == OK)
         status = store_report(&rejoin, copy_s);

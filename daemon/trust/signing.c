@@ -12,6 +12,7 @@
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define RECOVER_HQ "stop the daemon and run chapterd recover --dir DIR with the recovery key"
@@ -215,6 +216,38 @@ enum status signing_signed(struct node *node, uint64_t epoch, uint64_t instance,
         return status;
     node->signing->epoch_first = epoch > 1 ? first_seq : 0;
     return signing_put(node, &own);
+}
+
+static const char *closed_key(uint64_t epoch, char out[META_NAME_SIZE])
+{
+    (void)snprintf(out, META_NAME_SIZE, META_CLOSED "%llu", (unsigned long long)epoch);
+    return out;
+}
+
+enum status signing_note_closed(struct node *node)
+{
+    const struct feed_mark *closed = feeds_own_mark(node);
+    char key[META_NAME_SIZE];
+
+    return store_put_meta_uint(&node->turn->txn, closed_key(closed->epoch, key), closed->seq);
+}
+
+enum status signing_closed_seq(const struct node *node, struct store_txn *txn, uint64_t epoch,
+                               uint64_t *out_seq)
+{
+    const uint64_t last = signing_term(node).closed_seq;
+    char key[META_NAME_SIZE] = "";
+    struct slice value;
+    uint64_t seq = 0;
+    enum status status = store_next_meta(txn, META_CLOSED, key, key, &value);
+
+    if (status == NOT_FOUND) { /* an older version began the epoch, and noted nothing */
+        *out_seq = last;
+        return OK;
+    }
+    if (status == OK && (status = store_get_meta_uint(txn, closed_key(epoch, key), &seq)) == OK)
+        *out_seq = seq < last ? seq : last;
+    return status;
 }
 
 /* R21.2 */

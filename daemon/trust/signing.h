@@ -11,6 +11,7 @@
 #include "daemon/core/epoch.h"
 
 struct node;
+struct store_txn;
 
 /* A key that this chapter has retired. It is valid up to (epoch, seq) of this node's feed.
  * Epoch 0 means that it is still in force. */
@@ -80,6 +81,12 @@ void signing_explain(const struct node *node, const char **out_error, const char
  * stores the signed head. */
 enum status signing_signed(struct node *node, uint64_t epoch, uint64_t instance,
                            uint64_t first_seq) MUST_CHECK;
+/* Remember this node's head as the end of its epoch. Call this before the next epoch begins. */
+enum status signing_note_closed(struct node *node) MUST_CHECK;
+/* Get the sequence number up to which an earlier epoch is known to belong to the history of this
+ * node's feed. It is 0 if the epoch was not closed in this data directory. */
+enum status signing_closed_seq(const struct node *node, struct store_txn *txn, uint64_t epoch,
+                               uint64_t *out_seq) MUST_CHECK;
 /* Handle evidence about this node's feed that no current key verifies. It consists of two
  * heads, or one if b is empty. Return true if it forces this node to recover (R14.10). */
 bool signing_on_former_heads(struct node *node, struct slice a, struct slice b);
