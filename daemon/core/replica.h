@@ -61,6 +61,7 @@ struct replica_pull {
 struct replica_tier {
     struct replica_claim target; /* the newest position that is claimed or verified */
     struct replica_claim proven; /* the newest position named by a verified head or heartbeat */
+    int64_t proven_ms;           /* when one of those last named a head that is lacking here */
     uint32_t attempts;           /* fetches started; used to rotate through the peers */
     int64_t behind_since_ms;     /* 0 if not behind */
     int64_t retry_at_ms;         /* no fetch starts before this time */
@@ -206,8 +207,8 @@ bool replica_lacks(const struct replica_feed *feed, enum tier tier);
 /* Return the active fetch with that request number, or NULL if there is none. */
 struct replica_pull *replica_pull_of(struct replica *replica, uint64_t request,
                                      uint32_t *out_feed);
-/* Forget the position that the feed's heartbeat proved. Call this when the heartbeat no longer
- * verifies with the origin's current keys (R15.4). */
+/* Forget the position that a head or heartbeat proved. Call this when the proof no longer
+ * verifies with the origin's current keys (R15.4), or when the origin has lost that head. */
 void replica_disproved(struct replica *replica, uint32_t index);
 /* Clear all backoff for the feed. Call this when the failures were not the peers' fault. */
 void replica_forgive(struct replica *replica, uint32_t index);

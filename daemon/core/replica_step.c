@@ -167,7 +167,7 @@ static void on_advanced(struct replica *replica, const struct replica_input *inp
     /* Other peers forward only the federation tier, so the hq tier may still be missing. */
     if (input->tiers & TIERS_FEDERATION)
         target_raise_proven(feed, TIER_HQ, feed->feed.tier[TIER_FEDERATION].epoch,
-                            feed->feed.tier[TIER_FEDERATION].seq);
+                            feed->feed.tier[TIER_FEDERATION].seq, now_ms);
     if (input->tiers & TIERS_FEDERATION)
         target_raise(feed, TIER_HQ, feed->feed.tier[TIER_FEDERATION].epoch,
                      feed->feed.tier[TIER_FEDERATION].seq, now_ms);
@@ -303,7 +303,8 @@ void replica_step(struct replica *replica, const struct replica_input *input, in
     switch (input->kind) {
     case INPUT_GAP: /* its head was verified */
         FOR_TIERS (tier, input->tiers)
-            target_raise_proven(replica->feeds[input->feed], tier, input->epoch, input->seq);
+            target_raise_proven(replica->feeds[input->feed], tier, input->epoch, input->seq,
+                                now_ms);
         on_claim(replica, input, now_ms);
         break;
     case INPUT_CLAIM:
@@ -312,7 +313,8 @@ void replica_step(struct replica *replica, const struct replica_input *input, in
     case INPUT_HEARD:
         FOR_TIERS (tier, input->tiers) {
             replica->feeds[input->feed]->tier[tier].search_at_ms = 0;
-            target_raise_proven(replica->feeds[input->feed], tier, input->epoch, input->seq);
+            target_raise_proven(replica->feeds[input->feed], tier, input->epoch, input->seq,
+                                now_ms);
             target_raise(replica->feeds[input->feed], tier, input->epoch, input->seq, now_ms);
         }
         break;

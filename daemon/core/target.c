@@ -64,12 +64,16 @@ void target_raise(struct replica_feed *feed, int tier, uint64_t epoch, uint64_t 
         state->behind_since_ms = now_ms;
 }
 
-void target_raise_proven(struct replica_feed *feed, int tier, uint64_t epoch, uint64_t seq)
+void target_raise_proven(struct replica_feed *feed, int tier, uint64_t epoch, uint64_t seq,
+                         int64_t now_ms)
 {
-    struct replica_claim *proven = &feed->tier[tier].proven;
+    const struct replica_claim named = { epoch, seq };
+    struct replica_tier *state = &feed->tier[tier];
 
-    if (feed_compare(epoch, seq, proven->epoch, proven->seq) > 0)
-        *proven = (struct replica_claim){ epoch, seq };
+    if (feed_compare(epoch, seq, state->proven.epoch, state->proven.seq) > 0)
+        state->proven = named;
+    if (replica_claim_newer(&named, &feed->feed.tier[tier]))
+        state->proven_ms = now_ms;
 }
 
 void target_reset(struct replica *replica, uint32_t index, int tier)

@@ -19,7 +19,8 @@ bool target_is_wanted(const struct replica_claim *claim, const struct replica_fe
                       int tier);
 void target_raise(struct replica_feed *feed, int tier, uint64_t epoch, uint64_t seq,
                   int64_t now_ms);
-void target_raise_proven(struct replica_feed *feed, int tier, uint64_t epoch, uint64_t seq);
+void target_raise_proven(struct replica_feed *feed, int tier, uint64_t epoch, uint64_t seq,
+                         int64_t now_ms);
 /* Set the target to the newest position that is verified or that a connected peer claims. A
  * false claim therefore disappears when its peer disconnects. */
 void target_reset(struct replica *replica, uint32_t index, int tier);

@@ -5,6 +5,7 @@
 #include "daemon/core/quota.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/apply.h"
+#include "daemon/sync/beats.h"
 #include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/hints.h"
@@ -105,7 +106,6 @@ static void park(struct node *node, uint32_t index, uint32_t peer, struct slice 
 
     if (hint)
         drop_earlier_hints(feed, peer, tiers, head);
-    feed->parked_ms = turn_now(node);
     for (; *end != NULL; end = &(*end)->next)
         if ((*end)->size == message.size &&
             memcmp((*end)->bytes, message.data, message.size) == 0)
@@ -382,18 +382,22 @@ void events_unpark(struct node *node, uint32_t index)
     feed->unparking = false;
 }
 
-/* R15.7: Check whether the origin has named no later head than this node's, at a time after the
- * events were parked. */
-static bool origin_lacks_parked(const struct node *node, const struct node_feed *feed)
+/* R15.7: Check whether the origin has named no later head than this node's, at a time after an
+ * event or a heartbeat proved one. */
+static bool origin_lacks_proven(const struct node *node, const struct node_feed *feed)
 {
+    const struct replica_tier *tier = &feed->replica.tier[TIER_FEDERATION];
     const struct hq_beats *beats = &node->feeds->hq_beats;
     const int64_t now = turn_now(node);
 
-    if (now - feed->parked_ms < freshness_window_ms(beats, now))
+    if (!replica_claim_newer(&tier->proven, &feed->replica.feed.tier[TIER_FEDERATION]) ||
+        now - tier->proven_ms < freshness_window_ms(beats, now))
         return false;
     struct replica_feed without = feed->replica;
 
     without.tier[TIER_FEDERATION].proven = (struct replica_claim){ 0, 0 };
+    if (beats_is_ahead(feed))
+        memset(&without.beat, 0, sizeof without.beat);
     return freshness_state(&feed->replica, beats, node->self->is_hq, now) == STATE_BEHIND &&
            freshness_state(&without, beats, node->self->is_hq, now) == STATE_CURRENT;
 }
@@ -403,9 +407,11 @@ void events_drop_lost(struct node *node)
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         struct node_feed *feed = node->feeds->list[i];
 
-        if (feed->parked == NULL || !origin_lacks_parked(node, feed))
+        if (!origin_lacks_proven(node, feed))
             continue;
         feeds_drop_parked(feed);
+        if (beats_is_ahead(feed))
+            feeds_forget_beat(feed);
         replica_disproved(&node->feeds->replica, i);
     }
 }

@@ -29,8 +29,8 @@ void events_publish(struct node *node, uint32_t peer, uint32_t index,
 /* Call this when the feed may have advanced. Announce its head if no event has carried it, and
  * apply the parked events that now follow on from it. */
 void events_unpark(struct node *node, uint32_t index);
-/* Drop the parked events that a restored or rolled-back origin has lost.  Their gap would
- * never close, and the feed would stay "behind". */
+/* Drop the parked events and the heartbeats that name heads which a restored or rolled-back
+ * origin has lost.  Those heads would never arrive, and the feed would stay "behind". */
 void events_drop_lost(struct node *node);
 
 #endif

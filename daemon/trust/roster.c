@@ -468,9 +468,7 @@ void roster_recheck_beat(struct node *node, uint32_t index)
         roster_signed(node, beat->origin, beat->epoch, beat->seq,
                       slice_of(feed->beat.bytes, feed->beat.size), beat_verify))
         return;
-    feed->beat.size = 0;
-    memset(&feed->replica.beat, 0, sizeof feed->replica.beat);
-    feed->beat_peer = NO_PEER;
+    feeds_forget_beat(feed);
     replica_disproved(&node->feeds->replica, index);
     node->pending_work->tick_due = true;
 }

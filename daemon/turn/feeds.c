@@ -9,6 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+void feeds_forget_beat(struct node_feed *feed)
+{
+    feed->beat.size = 0;
+    memset(&feed->replica.beat, 0, sizeof feed->replica.beat);
+    feed->beat_peer = NO_PEER;
+}
+
 void feeds_drop_parked(struct node_feed *feed)
 {
     while (feed->parked != NULL) {

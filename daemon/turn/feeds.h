@@ -30,7 +30,6 @@ struct node_feed {
     struct parked_event *parked;
     size_t parked_count;
     size_t parked_bytes;
-    int64_t parked_ms;     /* when an event last left a gap */
     int64_t file_until_ms; /* the next chunk of a file is expected until then */
     bool building;         /* a long delta is being merged, and nothing else may be applied */
     bool unparking;
@@ -103,6 +102,7 @@ uint32_t feeds_make(struct node *node, const char *origin);
 uint32_t feeds_find_peer(const struct node *node, const char *code);
 uint32_t feeds_make_peer(struct node *node, const char *code);
 void feeds_drop_parked(struct node_feed *feed);
+void feeds_forget_beat(struct node_feed *feed);
 /* Schedule the hint, the heartbeat and the version vector that follow when a feed advances. */
 void feeds_advanced(struct node *node, uint32_t index);
 /* List the indices of the feeds in order of chapter code, and return their number. */
