@@ -90,6 +90,13 @@ static enum status look_at_erasure(struct node *node, const struct change *recor
         node->pending_work->erasures_known = false;
         return recall(node, record, key);
     }
+    /* Surplus may replace the record with one that names a sequence number of a lost history.
+     * No node can confirm that number until the horizon has reached it. */
+    if (state.purge > feeds_own_mark(node)->horizon && state.purge > node->horizon->withdrawn &&
+        state.purge <= record->seq) {
+        node->pending_work->erasures_known = false;
+        return horizon_withdraw(node, state.purge);
+    }
     return state.purge != 0 || state.office || state.nameless
                ? update_state(node, record->id, state)
                : OK;
