@@ -47,9 +47,9 @@ static bool database_lags(const struct node *node, const struct database *databa
     return false;
 }
 
-/* R13.19: lower a confirmation of this node's feed to the part that is in the feed's history.  A
- * closed epoch may have gone further than this node knew when it began the next.  A later epoch
- * is one that HQ has signed for a revoked chapter, and a frozen one has two histories. */
+/* R13.19: lower a confirmation of this node's feed to the part that is in the feed's history.
+ * A closed epoch may have gone further than this node knew when it began the next.  A later
+ * epoch is one that HQ has signed for a revoked chapter, and a frozen one has two histories. */
 static enum status limit_to_history(const struct node *node, struct store_txn *txn,
                                     struct store_purged *purged)
 {

@@ -83,8 +83,8 @@ enum status signing_signed(struct node *node, uint64_t epoch, uint64_t instance,
                            uint64_t first_seq) MUST_CHECK;
 /* Remember this node's head as the end of its epoch. Call this before the next epoch begins. */
 enum status signing_note_closed(struct node *node) MUST_CHECK;
-/* Get the sequence number up to which an earlier epoch is known to belong to the history of this
- * node's feed. It is 0 if the epoch was not closed in this data directory. */
+/* Get the sequence number up to which an earlier epoch is known to belong to the history of
+ * this node's feed. It is 0 if the epoch was not closed in this data directory. */
 enum status signing_closed_seq(const struct node *node, struct store_txn *txn, uint64_t epoch,
                                uint64_t *out_seq) MUST_CHECK;
 /* Handle evidence about this node's feed that no current key verifies. It consists of two
