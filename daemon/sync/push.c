@@ -19,7 +19,11 @@
 /* XPUB cannot tell a slow subscriber from a fast one, so its limit must suit the slowest. */
 static const struct rate_limit published_events = { 16384, 512 };
 /* Each event costs the peer a signature check and a commit, which a fetch shares among many. */
-static const struct rate_limit single_events = { 1024, 200 };
+#define SINGLE_EVENTS_PER_SECOND 200
+static const struct rate_limit single_events = { 1024, SINGLE_EVENTS_PER_SECOND };
+/* A writer that exceeds this rate makes its next change within this time, unless it waits for
+ * the last one to arrive. */
+#define STREAM_GAP_MS (1000 / SINGLE_EVENTS_PER_SECOND)
 
 /* Write a hint with the feed's head into the buffer. HQ is also offered the origin's hq
  * tier. */
@@ -87,7 +91,7 @@ static bool is_backed_up(struct node *node, struct link *link)
         !rate_take(&link->push.events, &single_events, 1, turn_now(node))) {
         link->push.events = (struct rate){ 0 };
         link->push.is_stream = true;
-        link->push.hints_at_ms = turn_now(node) + measure(node, link);
+        link->push.hints_at_ms = turn_now(node) + STREAM_GAP_MS;
         note_due(node->push, link->push.hints_at_ms);
     }
     return link->push.hints_at_ms != 0;

@@ -64,10 +64,26 @@ static void a_stream_becomes_hints_until_it_slows_down(void **state)
     assert_int_equal(offer(hq, 500, 1).events, 500);
 }
 
+/* A writer that waits for each change can be fast enough to use up the allowance too. */
+static void a_waiting_writer_is_held_up_only_briefly(void **state)
+{
+    struct hq *hq = *state;
+
+    connect_peer(hq);
+    assert_int_equal(offer(hq, 1024, 0).events, 1024);
+    const struct sent sent = offer(hq, 1, 5);
+
+    assert_int_equal(sent.events, 0);
+    assert_int_equal(sent.hints, 1);
+    assert_int_equal(offer(hq, 500, 1).events, 500);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_stream_becomes_hints_until_it_slows_down, hq_new,
+                                        hq_free),
+        cmocka_unit_test_setup_teardown(a_waiting_writer_is_held_up_only_briefly, hq_new,
                                         hq_free),
     };
 
