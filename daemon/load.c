@@ -71,7 +71,7 @@ static enum status load_feed(struct node *node, struct store_txn *txn,
         return NO_MEMORY;
     feed = node->feeds->list[index];
     feed->stored = *record;
-    feed->building = false;
+    feeds_end_building(feed);
     load_freeze(feed);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         struct feed_mark *mark = &feed->replica.feed.tier[tier];
@@ -110,7 +110,7 @@ static void forget_feed(struct node_feed *feed)
     held->head_next = 0;
     memset(&feed->stored, 0, sizeof feed->stored);
     memcpy(feed->stored.origin, held->origin, CODE_SIZE);
-    feed->building = false;
+    feeds_end_building(feed);
 }
 
 /* A failed turn may have left positions in memory that the store does not hold, even for a feed

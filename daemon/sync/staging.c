@@ -4,18 +4,17 @@
  * After the last chunk, the staged rows are either validated against the local rows and applied
  * to them, or the feed switches to the new generation. */
 #include "daemon/sync/staging.h"
-#include "daemon/core/census.h"
 #include "daemon/core/quota.h"
 #include "daemon/core/validate.h"
-#include "daemon/io/leaves.h"
 #include "daemon/records/apply.h"
-#include "daemon/records/census.h"
 #include "daemon/records/recount.h"
 #include "daemon/records/reminders.h"
 #include "daemon/records/rows.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/events.h"
 #include "daemon/sync/evidence.h"
+#include "daemon/sync/feed_copy.h"
+#include "daemon/sync/staged_rows.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -28,102 +27,12 @@
 
 #include <string.h>
 
-#define ASCENDING_IDS_MIN 8
 #define MERGE_SHARE 16 /* a feed is worth copying if one row in this many has changed */
 /* To avoid copying a large feed, a turn applies up to this multiple of the usual changes. */
 #define LONG_TURN_FACTOR 4
 #define COMPACT_SHARE 16 /* compact after replacing one byte in this many of the store */
 
 /* --- staging chunks ----------------------------------------------------------------------- */
-
-struct id_order {
-    uint8_t last[ID_SIZE];
-    unsigned doubts; /* so many more ids must ascend before the rows count as sorted */
-};
-
-/* Updated members come in no order of their ids. Once the index is too large to rewrite in each
- * turn, each of them would cost a page. */
-static bool is_scattered(const struct node *node, const struct store_staging *staging,
-                         struct id_order *order, const uint8_t id[ID_SIZE])
-{
-    if (memcmp(id, order->last, ID_SIZE) < 0)
-        order->doubts = ASCENDING_IDS_MIN;
-    else if (order->doubts > 0)
-        order->doubts--;
-    memcpy(order->last, id, ID_SIZE);
-    return order->doubts > 0 && staging->rows > node->self->config.delta_one_turn_max &&
-           (staging->since == 0 || staging->head.size != 0);
-}
-
-/* R12.11: Keep only the newest version of each record. */
-static enum status stage_one(struct node *node, struct store_staging *staging,
-                             struct leaves *leaves, struct id_order *order,
-                             const struct change *change)
-{
-    struct census_delta deltas[CENSUS_DELTAS_MAX];
-    struct row_version old;
-    struct change gone = { 0 };
-    size_t count = 0;
-    enum status status =
-        apply_get_version(&node->turn->txn, staging->generation, change->id, &old);
-
-    if (status != OK)
-        return status;
-    FOR_TIERS (tier, staging->tiers) {
-        if (old.tiers & (1u << tier)) {
-            if (old.seq[tier] >= change->seq)
-                return OK; /* the staged version is at least as new */
-            gone.type = old.type;
-            gone.seq = old.seq[tier];
-            gone.tiers = 1u << tier;
-            memcpy(gone.id, change->id, ID_SIZE);
-            if (tier == TIER_HQ)
-                memcpy(gone.salt, old.salt, SALT_SIZE);
-            gone.value[tier] = old.value[tier];
-            leaves_add(leaves, (enum tier)tier, &gone, -1);
-        }
-        leaves_add(leaves, (enum tier)tier, change, 1);
-    }
-    if (old.tiers == 0)
-        staging->rows++;
-    if (staging->tiers & TIERS_FEDERATION)
-        count = census_deltas(old.type == RECORD_MEMBER && (old.tiers & TIERS_FEDERATION)
-                                  ? old.value[TIER_FEDERATION]
-                                  : SLICE_NONE,
-                              change->type == RECORD_MEMBER ? change->value[TIER_FEDERATION]
-                                                            : SLICE_NONE,
-                              deltas);
-    status = is_scattered(node, staging, order, change->id)
-                 ? store_put_unsorted_row(&node->turn->txn, staging->generation, change)
-                 : store_put_row(&node->turn->txn, staging->generation, change);
-    for (size_t i = 0; i < count && status == OK; i++)
-        status = census_add(node, staging->generation, &deltas[i]);
-    return status;
-}
-
-static enum status load_sums(struct node *node, const struct store_staging *staging,
-                             struct digest_sum sums[TIERS_PUBLISHED])
-{
-    enum status status = OK;
-
-    for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
-        if (staging->tiers & (1u << tier))
-            status = store_get_sum(&node->turn->txn, staging->generation, (enum tier)tier,
-                                   &sums[tier]);
-    return status;
-}
-
-static enum status save_sums(struct node *node, const struct store_staging *staging,
-                             const struct digest_sum sums[TIERS_PUBLISHED])
-{
-    enum status status = OK;
-
-    for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
-        if (staging->tiers & (1u << tier))
-            status = store_put_sum(&node->turn->txn, staging->generation, (enum tier)tier,
-                                   &sums[tier]);
-    return status;
-}
 
 static enum status open_staging(struct node *node, uint32_t peer,
                                 const struct wire_changes *answer,
@@ -158,11 +67,15 @@ static enum status stage_chunk(struct node *node, uint32_t peer,
     enum status status;
 
     if ((status = open_staging(node, peer, answer, out_staging)) != OK ||
-        (status = load_sums(node, out_staging, sums)) != OK)
+        (status = staged_rows_get_sums(node, out_staging, sums)) != OK)
         return status;
     leaves_init(&leaves, answer->origin, sums);
     while (status == OK && wire_next_change(&list, answer->tiers, &change)) {
-        status = stage_one(node, out_staging, &leaves, &order, &change);
+        status = staged_rows_put(node, out_staging, &leaves, &order, &change);
+        if (status == OK)
+            staged_rows_count(&leaves, &change, 1);
+        else if (status == EXISTS)
+            status = OK;
         out_staging->reached = change.seq;
     }
     leaves_done(&leaves);
@@ -171,7 +84,7 @@ static enum status stage_chunk(struct node *node, uint32_t peer,
     if (answer->head.size != 0 &&
         (status = signed_head_set(&out_staging->head, answer->head)) != OK)
         return status;
-    if ((status = save_sums(node, out_staging, sums)) != OK)
+    if ((status = staged_rows_put_sums(node, out_staging, sums)) != OK)
         return status;
     return store_put_staging(&node->turn->txn, out_staging);
 }
@@ -230,7 +143,7 @@ static unsigned staging_verdict(struct node *node, const struct store_staging *s
 {
     struct validation validation = { .tiers = staging->tiers };
 
-    if (load_sums(node, staging, validation.sum) != OK)
+    if (staged_rows_get_sums(node, staging, validation.sum) != OK)
         return 0;
     return validate_verdict(&validation, head);
 }
@@ -241,7 +154,7 @@ static unsigned staging_paused(struct node *node, uint32_t index,
 {
     struct digest_sum sums[TIERS_PUBLISHED];
 
-    if (good == 0 || load_sums(node, staging, sums) != OK)
+    if (good == 0 || staged_rows_get_sums(node, staging, sums) != OK)
         return 0;
     return quota_over_bytes(&node->feeds->list[index]->quota, good, sums);
 }
@@ -299,7 +212,7 @@ static enum status drop_forgotten(struct node *node, const struct store_staging 
                                   const struct head *head)
 {
     struct validation validation = { .origin = staging->origin, .tiers = staging->tiers };
-    enum status status = load_sums(node, staging, validation.sum);
+    enum status status = staged_rows_get_sums(node, staging, validation.sum);
 
     FOR_TIERS (tier, staging->tiers) {
         uint8_t ids[HORIZON_BATCH][ID_SIZE];
@@ -321,7 +234,7 @@ static enum status drop_forgotten(struct node *node, const struct store_staging 
             }
         }
     }
-    return status == OK ? save_sums(node, staging, validation.sum) : status;
+    return status == OK ? staged_rows_put_sums(node, staging, validation.sum) : status;
 }
 
 /* LMDB never shrinks its file, which has held the feed twice if the staged rows replace it. */
@@ -512,50 +425,7 @@ void staging_add_chunk(struct node *node, uint32_t peer, uint32_t index,
         finish_staging(node, peer, index, answer, &staging);
 }
 
-/* --- long deltas: copying the unchanged local rows into the staged generation ------------- */
-
-/* Return MISMATCH if a staged record has the same sequence number as a different local one
- * (R13.8, step 1). */
-static enum status copy_slice(struct node *node, const struct node_feed *feed,
-                              struct store_staging *staging, bool *out_done)
-{
-    const int tier = answer_leading_tier(staging->tiers);
-    struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
-    struct leaves leaves;
-    struct change change;
-    struct id_order order = { 0 };
-    struct rows *own;
-    struct head head;
-    size_t rows = 0;
-    enum status status;
-
-    if (head_read(signed_head_bytes(&staging->head), &head) != OK)
-        return STORE_DAMAGED;
-    own =
-        rows_open(node, feed->stored.tier[tier].generation, staging->tiers, staging->copied_to);
-    if (own == NULL)
-        return NO_MEMORY;
-    status = load_sums(node, staging, sums);
-    leaves_init(&leaves, staging->origin, sums);
-    while (status == OK && rows < node->self->config.rows_per_slice &&
-           rows_next(own, &change)) {
-        rows++;
-        staging->copied_to = change.seq;
-        if (change.seq <= head.horizon && value_is_removal(change.value[tier]))
-            continue; /* R13.9: this tombstone has expired at that head */
-        status = stage_one(node, staging, &leaves, &order, &change);
-    }
-    leaves_done(&leaves);
-    if (status == INVALID)
-        status = MISMATCH;
-    if (status == OK)
-        status = rows_status(own);
-    *out_done = rows < node->self->config.rows_per_slice;
-    rows_close(&own);
-    if (status == OK)
-        status = save_sums(node, staging, sums);
-    return status == OK ? store_put_staging(&node->turn->txn, staging) : status;
-}
+/* --- long deltas -------------------------------------------------------------------------- */
 
 static void merge_ends(struct node *node, uint32_t index, const struct store_staging *staging,
                        bool merged)
@@ -567,7 +437,7 @@ static void merge_ends(struct node *node, uint32_t index, const struct store_sta
     unsigned good = 0;
     unsigned paused = 0;
 
-    feed->building = false;
+    feeds_end_building(feed);
     if (merged && head_read(signed_head_bytes(&staging->head), &head) == OK)
         good = staging_verdict(node, staging, &head);
     paused = staging_paused(node, index, staging, good);
@@ -605,7 +475,6 @@ bool staging_merge_slice(struct node *node)
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         struct node_feed *feed = node->feeds->list[i];
         struct store_staging staging;
-        bool done = false;
         enum status status;
 
         if (!feed->building)
@@ -613,16 +482,16 @@ bool staging_merge_slice(struct node *node)
         if (turn_write(node) == NULL)
             return false;
         if (!find_finished(node, feed->stored.origin, &staging)) {
-            feed->building = false;
+            feeds_end_building(feed);
             continue;
         }
-        status = copy_slice(node, feed, &staging, &done);
-        if (turn_check(node, status == MISMATCH ? OK : status) != OK)
-            return false;
-        if (done || status == MISMATCH)
-            merge_ends(node, (uint32_t)i, &staging, status == OK);
-        else
+        status = feed_copy_slice(node, feed, &staging);
+        if (status == AGAIN)
             more = true;
+        else if (status == OK || status == MISMATCH)
+            merge_ends(node, (uint32_t)i, &staging, status == OK);
+        else if (turn_check(node, status) != OK)
+            return false;
     }
     return more;
 }

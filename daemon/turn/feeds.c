@@ -28,6 +28,13 @@ void feeds_drop_parked(struct node_feed *feed)
     feed->parked_bytes = 0;
 }
 
+void feeds_end_building(struct node_feed *feed)
+{
+    feed->building = false;
+    free(feed->copy);
+    feed->copy = NULL;
+}
+
 static void step(struct node *node, const struct replica_input *input,
                  struct replica_effects *out_effects)
 {
