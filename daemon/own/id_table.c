@@ -5,9 +5,11 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define CAPACITY_MIN 64
 #define CAPACITY_MAX (1u << 31)
+#define LINK_GROUP 32
 
 struct id_bucket {
     uint32_t first;  /* 1 + the index of the first entry; 0: none */
@@ -25,14 +27,25 @@ static struct id_bucket *bucket_of(const struct id_table *table, const uint8_t k
     return &table->buckets[hash[0] & (table->capacity - 1)];
 }
 
-static void link_entry(struct id_table *table, uint32_t index)
+/* In a large table, each bucket is a cache miss.  Those of a group are fetched together. */
+void id_table_link(struct id_table *table)
 {
-    uint32_t bit;
-    struct id_bucket *bucket = bucket_of(table, table->entries[index].key, &bit);
+    while (table->linked < table->count) {
+        const uint32_t count = MIN(table->count - table->linked, LINK_GROUP);
+        struct id_entry *entries = &table->entries[table->linked];
+        struct id_bucket *buckets[LINK_GROUP];
+        uint32_t bits[LINK_GROUP];
 
-    table->entries[index].next = bucket->first;
-    bucket->first = index + 1;
-    bucket->filter |= bit;
+        for (uint32_t i = 0; i < count; i++) {
+            buckets[i] = bucket_of(table, entries[i].key, &bits[i]);
+            __builtin_prefetch(buckets[i], 1);
+        }
+        for (uint32_t i = 0; i < count; i++) {
+            entries[i].next = buckets[i]->first;
+            buckets[i]->first = ++table->linked;
+            buckets[i]->filter |= bits[i];
+        }
+    }
 }
 
 static uint32_t first_of(const struct id_table *table, const uint8_t key[ID_SIZE])
@@ -66,8 +79,8 @@ enum status id_table_reserve(struct id_table *table, uint64_t more)
     table->entries = entries;
     table->buckets = buckets;
     table->capacity = capacity;
-    for (uint32_t i = 0; i < table->count; i++)
-        link_entry(table, i);
+    table->linked = 0;
+    id_table_link(table);
     return OK;
 }
 
@@ -78,15 +91,24 @@ void id_table_done(struct id_table *table)
     memset(table, 0, sizeof *table);
 }
 
-enum status id_table_add(struct id_table *table, const uint8_t key[ID_SIZE],
-                         const uint8_t id[ID_SIZE])
+enum status id_table_append(struct id_table *table, const uint8_t key[ID_SIZE],
+                            const uint8_t id[ID_SIZE])
 {
     if (id_table_reserve(table, 1) != OK)
         return NO_MEMORY;
     memcpy(table->entries[table->count].key, key, ID_SIZE);
     memcpy(table->entries[table->count].id, id, ID_SIZE);
-    link_entry(table, table->count++);
+    table->count++;
     return OK;
+}
+
+enum status id_table_add(struct id_table *table, const uint8_t key[ID_SIZE],
+                         const uint8_t id[ID_SIZE])
+{
+    const enum status status = id_table_append(table, key, id);
+
+    id_table_link(table);
+    return status;
 }
 
 const struct id_entry *id_table_next(const struct id_table *table, const uint8_t key[ID_SIZE],
