@@ -259,6 +259,24 @@ void intake_on_answer(struct node *node, struct link *link, struct slice message
     mp_write_raw(&intake->answer, message);
 }
 
+/* Index a slice of the members if the answer names a person who has no linked member yet. */
+static enum status prepare_index(struct node *node, struct applicants_message answer)
+{
+    struct linked_member member;
+    struct applicant entry;
+    unsigned kinds = 0;
+
+    while (applicant_next(&answer.entries, &entry)) {
+        const struct arrival arrival = arrival_of(entry);
+
+        if (arrival.has_key)
+            kinds |= MEMBER_KEY(BY_HASH);
+        else if (!hq_links_find(node, node->feeds->own, entry.hq_id, &member))
+            kinds |= MATCHING_KEYS;
+    }
+    return member_index_prepare(node, kinds);
+}
+
 /* Writing the same answer again changes nothing, so an interrupted one starts over. */
 static enum status write_answer(struct node *node)
 {
@@ -271,6 +289,8 @@ static enum status write_answer(struct node *node)
 
     const bool is_long = status == OK && answer.entries.count >= APPLICANTS_MAX / 4;
 
+    if (status == OK)
+        status = prepare_index(node, answer);
     while (status == OK && applicant_next(&answer.entries, &entry)) {
         const struct arrival arrival = arrival_of(entry);
 

@@ -9,6 +9,9 @@
 #include "daemon/applications/hq_links.h"
 #include "daemon/gate/member_index.h"
 
+/* The kinds of key by which a new applicant is compared with the members. */
+#define MATCHING_KEYS (MEMBER_KEY(BY_PERSON) | MEMBER_KEY(BY_ADDRESS) | MEMBER_KEY(BY_NAME))
+
 /* Get the only member of a search who has no link.  With `or_ended`, an ended link counts as
  * none.  Return NOT_FOUND unless there is exactly one. */
 enum status matching_find(struct member_search *search, bool or_ended,

@@ -93,7 +93,7 @@ void member_checks_scan(struct node *node, uint32_t feed, const struct change *m
 
     if (!read_values(node, feed, member, values))
         return;
-    if (member_index_key(BY_NUMBER, values, key))
+    if (member_index_exact_number(values, key))
         scan_number(audit, feed, member->id, key);
     if (is_nameless(node, feed, values))
         items_suspect(audit, items_make(AUDIT_NAMELESS, feed, member->id));
@@ -187,7 +187,7 @@ void member_checks_judge(struct node *node, struct audit_item suspect,
 
     if (!read_values(node, suspect.feed, member, values))
         return;
-    if (suspect.rule == AUDIT_NUMBER_TWICE && member_index_key(BY_NUMBER, values, key))
+    if (suspect.rule == AUDIT_NUMBER_TWICE && member_index_exact_number(values, key))
         judge_number(node, suspect, key);
     else if (suspect.rule == AUDIT_NAMELESS && is_nameless(node, suspect.feed, values))
         items_report(node->audit, suspect);

@@ -167,6 +167,12 @@ void request_name_writer(const struct request *request, char *out, size_t size)
         (void)snprintf(out, size, "uid unknown");
 }
 
+enum status request_continue_later(struct request *request)
+{
+    request->due_ms = turn_now(request->node);
+    return AGAIN;
+}
+
 bool request_keeps_waiting(struct request *request)
 {
     const uint64_t wait_ms = ARGUMENT(request, wait_ms)->number;

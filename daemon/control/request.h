@@ -256,6 +256,8 @@ void request_name_writer(const struct request *request, char *out, size_t size);
 /* Return whether the request is parked, as it must be before a job keeps a pointer to it.  If
  * not, make it due at once.  The handler must then return AGAIN. */
 bool request_is_parked(struct request *request);
+/* Have the request run again in the next turn.  Returns AGAIN, as the handler must. */
+enum status request_continue_later(struct request *request) MUST_CHECK;
 /* Return whether the argument "wait_ms" has time left.  The handler may then return AGAIN. */
 bool request_keeps_waiting(struct request *request);
 

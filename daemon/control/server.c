@@ -5,8 +5,10 @@
  * wait. */
 #include "daemon/control/server.h"
 #include "chapterd/control.h"
+#include "daemon/control/history/history_index.h"
 #include "daemon/control/parse.h"
 #include "daemon/control/request.h"
+#include "daemon/control/search/lookup.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/lapse.h"
@@ -29,6 +31,7 @@
 #define BULK_WAIT_MS 500
 #define OPENING_WAIT_MS 3000 /* well below a client's timeout */
 #define BULK_RETRY_MS 5
+#define ONE_MEMBER_SIZE 1024 /* a request of this size is taken to be about one member */
 
 /* --- the list ----------------------------------------------------------------------------- */
 
@@ -362,17 +365,48 @@ static enum status await_count(struct request *request)
     return AGAIN;
 }
 
-/* The first member number after a start is compared with those of all members. */
-static bool must_await_index(struct request *request)
+/* With a full disk, each failed turn would drop the index again. */
+static bool may_await_index(const struct node *node)
+{
+    return node->turn->full_since_ms == 0 && node->server->crowded_turn != node->turn->number;
+}
+
+/* After a failure, the search that needs the index tries again and reports it. */
+static enum status await_index(struct request *request, enum status prepared)
+{
+    request->awaits_index = prepared == AGAIN;
+    return request->awaits_index ? request_continue_later(request) : OK;
+}
+
+enum status server_await_members(struct request *request, unsigned kinds)
 {
     struct node *node = request->node;
 
-    request->awaits_index = node->turn->full_since_ms == 0 &&
-                            node->server->crowded_turn != node->turn->number &&
-                            member_index_prepare(node, slice_of(request->bytes, request->size));
-    if (request->awaits_index)
-        request->due_ms = turn_now(node);
-    return request->awaits_index;
+    return await_index(request, may_await_index(node) ? member_index_prepare(node, kinds) : OK);
+}
+
+enum status server_await_edits(struct request *request, uint64_t since_s)
+{
+    struct node *node = request->node;
+    const bool may_wait = may_await_index(node) && turn_read(node) != NULL;
+
+    return await_index(request, may_wait ? history_index_prepare_edits(node, since_s) : OK);
+}
+
+/* The first member number after a start is compared with those of all members.  A client that
+ * enters one member asks for likely duplicates next, and one pass can prepare for both. */
+static enum status await_numbers(struct request *request)
+{
+    static const char field[] = "external_id";
+
+    if (request->size == 0 ||
+        memmem(request->bytes, request->size, field, strlen(field)) == NULL)
+        return await_index(request, OK);
+    const bool is_first = !request->node->member_index->is_complete[BY_NUMBER];
+
+    if (is_first && request->size <= ONE_MEMBER_SIZE)
+        return server_await_members(request, LOOKUP_KEYS);
+    return server_await_members(request, MEMBER_KEY(BY_NUMBER));
 }
 
 /* Name the cause of a failure of signing_ready_for(), which returned status. */
@@ -417,7 +451,7 @@ enum status server_may_write_for(struct request *request, enum signing_purpose p
         return AGAIN;
     status = signing_ready_for(node, purpose, &error, &remedy);
     if (status == OK)
-        return must_await_index(request) ? AGAIN : await_count(request);
+        return await_numbers(request) == AGAIN ? AGAIN : await_count(request);
     /* Wait only during startup.  After that, HQ's roster could take a long time to arrive. */
     if (status != AGAIN || turn_now(node) >= signing_wait_end_ms(node))
         return request_refuse(request, why_not_signing(node, status), REFUSED, remedy, "%s",

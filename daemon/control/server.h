@@ -47,6 +47,11 @@ enum status server_may_write(struct request *request) MUST_CHECK;
 /* Do the same for a write that a suspended or revoked chapter may be allowed to make. */
 enum status server_may_write_for(struct request *request,
                                  enum signing_purpose purpose) MUST_CHECK;
+/* Return AGAIN until the members are indexed by these kinds of key (gate/member_index.h), so
+ * that a write's search does not hold up other requests.  Call this before any change. */
+enum status server_await_members(struct request *request, unsigned kinds) MUST_CHECK;
+/* Do the same for history_index_edits(). */
+enum status server_await_edits(struct request *request, uint64_t since_s) MUST_CHECK;
 /* Return AGAIN if a request with so many changes should wait briefly for HQ.  The further HQ
  * falls behind, the more it must stage, which makes it slower still. */
 enum status server_pace(struct request *request, size_t ops) MUST_CHECK;

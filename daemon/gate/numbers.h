@@ -7,7 +7,10 @@
 #ifndef CHAPTERD_GATE_NUMBERS_H
 #define CHAPTERD_GATE_NUMBERS_H
 
-#include "daemon/own/write.h"
+#include "daemon/gate/member_index.h"
+
+/* The rule searches by these kinds of key before it lets a removed member come back. */
+#define NUMBERS_KEYS (MEMBER_KEY(BY_NUMBER) | MEMBER_KEY(BY_PERSON))
 
 /* Find a present member other than `except`, which may be NULL, who has the number in this map
  * of fields.  Return NOT_FOUND if there is none. */

@@ -29,8 +29,8 @@ static void name_place(const struct member_search *search, struct companions com
                        uint8_t out_place[ID_SIZE])
 {
     const uint64_t numbers[] = {
-        (uint64_t)(search->entry - search->node->member_index->table.entries),
-        search->member.seq, search->by == BY_ADDRESS ? 0 : companions.since
+        (uint64_t)(search->entry - search->node->member_index->tables[search->by].entries),
+        search->by, search->member.seq, search->by == BY_ADDRESS ? 0 : companions.since
     };
     crypto_generichash_state state;
 

@@ -8,6 +8,8 @@
 
 #include "daemon/gate/member_index.h"
 
+#define ADDRESSES_KEYS (MEMBER_KEY(BY_ADDRESS) | MEMBER_KEY(BY_PERSON)) /* that a search uses */
+
 /* Members who move together.  A zeroed struct is nobody. */
 struct companions {
     const char *from; /* their former chapter */

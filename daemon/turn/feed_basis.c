@@ -18,6 +18,11 @@ struct feed_basis feed_basis_own(const struct node *node)
     return feed_basis_of(node, node->feeds->own, TIER_FEDERATION);
 }
 
+uint64_t feed_basis_recovered(const struct node *node)
+{
+    return feeds_own(node)->replica.feed.recovering ? feeds_own_mark(node)->seq : 0;
+}
+
 bool feed_basis_equal(struct feed_basis a, struct feed_basis b)
 {
     return a.generation == b.generation && a.epoch == b.epoch &&

@@ -19,6 +19,10 @@ struct feed_basis {
 struct feed_basis feed_basis_of(const struct node *node, uint32_t feed, enum tier tier);
 /* Return the basis of the federation tier of this node's feed. */
 struct feed_basis feed_basis_own(const struct node *node);
+/* Return how far a running recovery of this node's feed has come, or 0 if there is none.  Its
+ * rows pass neither the gate nor the history, so a cache that follows those must start again
+ * when this number changes. */
+uint64_t feed_basis_recovered(const struct node *node);
 bool feed_basis_equal(struct feed_basis a, struct feed_basis b);
 
 #endif

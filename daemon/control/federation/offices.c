@@ -6,7 +6,6 @@
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/search/lookup.h"
-#include "daemon/control/search/search_index.h"
 #include "daemon/control/values.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/io/clock.h"
@@ -75,18 +74,25 @@ static bool is_wanted(const struct request *request, bool revoked, const struct 
  * applicants do not count, and neither do those who were declined or have left. */
 static struct slice address_of(struct request *request, uint32_t feed, struct slice name)
 {
-    struct lookup lookup = { .node = request->node, .feed = feed, .trait = TRAIT_NAME };
+    struct lookup lookup = {
+        .node = request->node, .feed = feed, .trait = TRAIT_NAME, .text = name
+    };
     struct slice email = SLICE_NONE, status;
     struct found_member member;
-    size_t count = 0;
+    uint8_t holder[ID_SIZE];
+    bool found = false;
 
-    if (ARGUMENT(request, deep)->flag && traits_key(TRAIT_NAME, name, &lookup.key))
-        while (count < 2 && lookup_next(&lookup, &member) == OK)
-            if (record_view_text(&member.view, "status", &status) &&
-                (slice_is_text(status, "active") || slice_is_text(status, "lapsed")) &&
-                count++ == 0)
-                (void)record_view_text(&member.view, "email", &email);
-    return count == 1 ? email : SLICE_NONE;
+    while (ARGUMENT(request, deep)->flag && lookup_next(&lookup, &member) == OK) {
+        if (!record_view_text(&member.view, "status", &status) ||
+            !(slice_is_text(status, "active") || slice_is_text(status, "lapsed")))
+            continue;
+        if (found && memcmp(holder, member.change.id, ID_SIZE) != 0)
+            return SLICE_NONE;
+        found = true;
+        memcpy(holder, member.change.id, ID_SIZE);
+        (void)record_view_text(&member.view, "email", &email);
+    }
+    return email;
 }
 
 static enum status list_feed(struct request *request, uint32_t feed, struct listing *listing)
@@ -115,12 +121,10 @@ enum status control_offices_list(struct request *request, struct mp_writer *writ
     const char *next = NULL;
     char from[CODE_SIZE];
     uint32_t only;
-    bool indexed;
     enum status status;
 
     if ((status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK ||
-        (ARGUMENT(request, deep)->flag &&
-         (status = search_index_await(request, only, &indexed)) != OK))
+        (ARGUMENT(request, deep)->flag && (status = lookup_await(request, only)) != OK))
         return status;
     if (!slice_copy_text(ARGUMENT(request, cursor)->text, from, sizeof from))
         return form_wrong(request, "cursor", "is not valid for this command");

@@ -296,7 +296,9 @@ enum status control_members_history(struct request *request, struct mp_writer *w
 
     if ((status = request_read(request, &held->txn)) != OK)
         return status;
-    if ((status = load_record(&answer)) != OK)
+    if ((status = load_record(&answer)) == AGAIN)
+        return request_continue_later(request);
+    if (status != OK)
         return request_store_error(request, status);
     if ((status = read_cursor(request, &answer)) != OK)
         return status;

@@ -2,7 +2,6 @@
 /* history_index.c - Map members' ids to the numbers of their history entries. */
 #include "daemon/control/history/history_index.h"
 #include "daemon/own/history.h"
-#include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
@@ -12,7 +11,7 @@
 static void clear(struct history_table *table)
 {
     id_table_done(&table->numbers);
-    table->reached = 0;
+    table->reached = table->pass_before = 0;
 }
 
 void history_index_done(struct history_index *index)
@@ -23,14 +22,12 @@ void history_index_done(struct history_index *index)
         history_skips_done(&index->skips[reader]);
 }
 
-/* A dropped turn gives its entries' numbers to other entries.  A recovery removes members
- * without an entry. */
+/* A dropped turn gives its entries' numbers to other entries. */
 static struct history_index *current(struct node *node)
 {
     struct history_index *index = node->history_index;
     const struct feed_basis basis = feed_basis_own(node);
-    const uint64_t recovered_seq =
-        feeds_own(node)->replica.feed.recovering ? feeds_own_mark(node)->seq : 0;
+    const uint64_t recovered_seq = feed_basis_recovered(node);
 
     if (!feed_basis_equal(index->basis, basis) || index->recovered_seq != recovered_seq)
         history_index_done(index);
@@ -79,36 +76,72 @@ static enum status visit_key(struct node *node, const struct history_table *tabl
 
 /* --- edits -------------------------------------------------------------------------------- */
 
+struct edit_pass {
+    struct history_table *table;
+    size_t entries_left;
+    bool paused;
+};
+
 static enum status take_edit(void *context, uint64_t number, uint64_t time_s,
                              struct slice value)
 {
-    struct history_table *table = context;
+    struct edit_pass *pass = context;
+    struct history_table *table = pass->table;
     struct history_entry entry;
 
     if (number <= table->reached || time_s < table->since_s)
         return AGAIN;
+    pass->paused = pass->entries_left-- == 0;
+    if (pass->paused)
+        return AGAIN;
+    table->pass_before = number;
     if (!history_read_head(value, &entry) || !slice_is_text(entry.op, "edit"))
         return OK;
     return add(table, entry.id, number);
 }
 
-enum status history_index_edits(struct node *node, const uint8_t id[ID_SIZE], uint64_t since_s,
-                                store_history_visit *visit, void *context)
+/* Each pass reads backward, from the newest entry to where the previous pass began. */
+static enum status update_edits(struct node *node, uint64_t since_s, size_t entries_max)
 {
     struct history_table *table = &current(node)->edits;
-    enum status status;
+    struct edit_pass pass = { .table = table, .entries_left = entries_max };
+    uint64_t last = 0;
+    enum status status = store_last_history(&node->turn->txn, &last);
 
     /* Start again if the clock was set back, and once a day to forget the old edits. */
     if (since_s < table->since_s || since_s - table->since_s > DATE_SECONDS) {
         clear(table);
         table->since_s = since_s;
     }
-    if ((status = store_scan_history(&node->turn->txn, UINT64_MAX, take_edit, table)) != OK ||
-        (status = store_last_history(&node->turn->txn, &table->reached)) != OK) {
-        clear(table);
-        return status;
+    while (status == OK && table->reached < last) {
+        if (table->pass_before == 0) {
+            table->pass_before = last + 1;
+            table->pass_last = last;
+        }
+        status = store_scan_history(&node->turn->txn, table->pass_before, take_edit, &pass);
+        if (status == OK && pass.paused)
+            return AGAIN;
+        table->reached = table->pass_last;
+        table->pass_before = 0;
     }
-    return visit_key(node, table, id, since_s, visit, context);
+    if (status != OK)
+        clear(table);
+    return status;
+}
+
+enum status history_index_prepare_edits(struct node *node, uint64_t since_s)
+{
+    return update_edits(node, since_s, HISTORY_ENTRIES_PER_TURN);
+}
+
+enum status history_index_edits(struct node *node, const uint8_t id[ID_SIZE], uint64_t since_s,
+                                store_history_visit *visit, void *context)
+{
+    const enum status status = update_edits(node, since_s, SIZE_MAX);
+
+    if (status != OK)
+        return status;
+    return visit_key(node, &node->history_index->edits, id, since_s, visit, context);
 }
 
 /* --- versions ----------------------------------------------------------------------------- */

@@ -14,10 +14,15 @@
 
 struct node;
 
+#define HISTORY_ENTRIES_PER_TURN 16384 /* that a request reads before it lets others run */
+
 struct history_table {
     struct id_table numbers; /* of history entries, which may have been deleted since */
     uint64_t reached;        /* the last entry that was read */
     uint64_t since_s;        /* older entries are not indexed */
+    /* An unfinished pass has read the entries from `pass_before` to `pass_last`. */
+    uint64_t pass_before; /* 0: there is no such pass */
+    uint64_t pass_last;
 };
 
 enum history_reader {
@@ -35,11 +40,14 @@ struct history_index {
     uint64_t versions_after; /* entries up to this number are not in `versions` */
     struct history_skips skips[READER_COUNT];
     struct feed_basis basis;
-    uint64_t recovered_seq; /* how far a running recovery has come; 0: there is none */
+    uint64_t recovered_seq; /* see feed_basis_recovered() */
 };
 
 /* Return a reader's notes, for use during this request. */
 struct history_skips *history_index_skips(struct node *node, enum history_reader reader);
+/* Index a slice of the edits since that time.  Returns AGAIN if more remain, which
+ * history_index_edits() would have to read at once. */
+enum status history_index_prepare_edits(struct node *node, uint64_t since_s) MUST_CHECK;
 /* Visit the member's edits since that time, in no order. */
 enum status history_index_edits(struct node *node, const uint8_t id[ID_SIZE], uint64_t since_s,
                                 store_history_visit *visit, void *context) MUST_CHECK;

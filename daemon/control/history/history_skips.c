@@ -43,12 +43,14 @@ void history_skips_cover(struct history_skips *skips, struct store_txn *txn)
     skips->count = count;
 }
 
-void history_skips_add(struct history_skips *skips, uint64_t number)
+bool history_skips_add(struct history_skips *skips, uint64_t number)
 {
     const uint64_t at = number - skips->first;
 
-    if (at < skips->count)
-        skips->cells[at / CELL_BITS] |= (uint16_t)(1u << at % CELL_BITS);
+    if (at >= skips->count)
+        return false;
+    skips->cells[at / CELL_BITS] |= (uint16_t)(1u << at % CELL_BITS);
+    return true;
 }
 
 static uint16_t hash_of(const uint8_t id[ID_SIZE])

@@ -19,7 +19,8 @@ struct history_skips {
 void history_skips_done(struct history_skips *skips);
 /* Make room for the new entries.  If that fails, they are never skipped. */
 void history_skips_cover(struct history_skips *skips, struct store_txn *txn);
-void history_skips_add(struct history_skips *skips, uint64_t number);
+/* Returns false if there is no room for the note. */
+bool history_skips_add(struct history_skips *skips, uint64_t number);
 /* Note that only the readers of this member's history need the entry. */
 void history_skips_add_member(struct history_skips *skips, uint64_t number,
                               const uint8_t id[ID_SIZE]);

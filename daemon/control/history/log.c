@@ -364,7 +364,9 @@ enum status control_log(struct request *request, struct mp_writer *writer)
         return status;
     log.finder = (struct tombstone_finder){ .node = log.node, .txn = log.txn };
     mp_writer_init_heap(&log.changes, CONTROL_SIZE_MAX);
-    if ((status = walk(&log)) != OK)
+    if ((status = walk(&log)) == AGAIN)
+        return request_continue_later(request);
+    if (status != OK)
         return request_store_error(request, status);
     if (log.changes.status != OK)
         return request_error(request, log.changes.status, "request less data at a time",

@@ -24,7 +24,10 @@ static enum status next_ordered(struct tombstone_finder *finder, uint64_t after,
             !slice_is_text(out_entry->op, HISTORY_OP_MARK))
             return OK;
         after = out_stored->number;
-        history_skips_add(finder->skips, after);
+        /* Only the notes let the next attempt get further. */
+        if (history_skips_add(finder->skips, after) &&
+            ++finder->skipped == HISTORY_ENTRIES_PER_TURN)
+            return AGAIN;
     }
     return status == OK ? NOT_FOUND : status;
 }

@@ -27,8 +27,10 @@ struct tombstone_finder {
     struct store_txn *txn;
     struct history_skips *skips; /* NULL until the first search */
     uint64_t after;              /* the history up to this number precedes the next tombstone */
+    size_t skipped;              /* entries that this finder has added to the notes */
 };
 
+/* Returns AGAIN after a long search.  A new finder then continues in a later turn. */
 enum status tombstone_find(struct tombstone_finder *finder, const struct node_feed *feed,
                            const struct change *tombstone,
                            struct tombstone_facts *out_facts) MUST_CHECK;

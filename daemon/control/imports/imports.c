@@ -8,6 +8,7 @@
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/gate/import_lock.h"
+#include "daemon/gate/numbers.h"
 #include "daemon/members/undo.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
@@ -143,7 +144,8 @@ enum status control_members_restore(struct request *request, struct mp_writer *w
     char who[IMPORT_WHO_SIZE];
     enum status status;
 
-    if ((status = server_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK ||
+        (status = server_await_members(request, NUMBERS_KEYS)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
     request->ops = 1;

@@ -8,6 +8,7 @@
 #include "daemon/control/transfers/bulk_offers.h"
 #include "daemon/control/values.h"
 #include "daemon/gate/membership.h"
+#include "daemon/gate/numbers.h"
 #include "daemon/members/merge.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/write.h"
@@ -45,6 +46,14 @@ static void note_left(void *context, const struct undo_left *left)
     mp_map_end(writer, map);
 }
 
+/* Removed members come back only if nobody has taken their place. */
+static enum status await_index(struct request *request, const struct import *undone)
+{
+    return undone->removed == 0
+               ? OK
+               : server_await_members(request, NUMBERS_KEYS | MEMBER_KEY(BY_NAME));
+}
+
 /* Load the import to undo, and the import under which the undo is recorded.  The second is new,
  * unless an earlier undo was started and is still in effect. */
 static enum status open_undo(struct request *request, struct undo *undo)
@@ -61,7 +70,8 @@ static enum status open_undo(struct request *request, struct undo *undo)
                               " that can be undone. An import can be undone for %d days, and "
                               "only while its history is kept (history_days = %u).",
                               number, UNDO_DAYS, history_days(node));
-    if (status != OK || (status = bulk_check_time(request, &undo->undone)) != OK)
+    if (status != OK || (status = bulk_check_time(request, &undo->undone)) != OK ||
+        (status = await_index(request, &undo->undone)) != OK)
         return status;
     if (undo->trial != NULL)
         return write_usage(node, undo->trial);
@@ -228,7 +238,7 @@ static enum status open_bulk_undo(struct request *request, struct undo *undo)
     struct import *undone = &undo->undone;
     enum status status = bulk_get(request, undone);
 
-    if (status != OK)
+    if (status != OK || (status = await_index(request, undone)) != OK)
         return status;
     undo->before = undone->undone_from != 0 ? undone->undone_from : undone->last + 1;
     if (undone->undone_by != 0)

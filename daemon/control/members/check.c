@@ -6,7 +6,6 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/search/lookup.h"
-#include "daemon/control/search/search_index.h"
 #include "daemon/days/counting.h"
 #include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
@@ -20,7 +19,8 @@ static enum status find_active(struct request *request, uint32_t feed)
     const struct slice text = email->given ? email->text : ARGUMENT(request, external_id)->text;
     struct lookup lookup = { .node = request->node,
                              .feed = feed,
-                             .trait = email->given ? TRAIT_EMAIL : TRAIT_EXTERNAL_ID };
+                             .trait = email->given ? TRAIT_EMAIL : TRAIT_EXTERNAL_ID,
+                             .text = text };
     struct found_member member;
     enum status status;
 
@@ -29,8 +29,6 @@ static enum status find_active(struct request *request, uint32_t feed)
         return status == OK && !counting_is_member(request->node, &member.change) ? NOT_FOUND
                                                                                   : status;
     }
-    if (!traits_key(lookup.trait, text, &lookup.key))
-        return NO_MEMORY;
     while ((status = lookup_next(&lookup, &member)) == OK)
         if (counting_is_member(request->node, &member.change) &&
             (email->given || lookup_has_external_id(&member, text)))
@@ -53,7 +51,7 @@ enum status control_members_check(struct request *request, struct mp_writer *wri
         return request_error(request, USAGE, "",
                              "give exactly one of \"email\", \"id\" and \"external_id\"");
     if ((status = request_read(request, &txn)) != OK ||
-        (!by_id && (status = search_index_await(request, only, &complete)) != OK))
+        (!by_id && (status = lookup_await(request, only)) != OK))
         return status;
     status = NOT_FOUND;
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && status == NOT_FOUND;

@@ -20,6 +20,8 @@
 
 #include <ctype.h>
 
+#define JOIN_FORM_KEYS (MEMBER_KEY(BY_PERSON) | MEMBER_KEY(BY_ADDRESS))
+
 /* A form may set these standard fields, and any custom field that the daemon does not write. */
 #define OPEN_FIELDS "city country email kind language mail member_class name phone"
 #define RESERVED_FIELDS FIELDS_ALL "id chapter seq " ANSWERS_FIELD " " HOME_FIELD
@@ -152,6 +154,7 @@ enum status join_form_save(struct request *request, struct mp_writer *writer)
     /* The trial has the tag, so that a record which is too large with it is always refused. */
     if ((status = check_fields(request, form)) != OK ||
         (status = server_may_write_for(request, SIGNING_ANYTHING)) != OK ||
+        (status = server_await_members(request, JOIN_FORM_KEYS)) != OK ||
         (status = add(request, true, true)) != OK)
         return status;
     if (is_full(request->node))

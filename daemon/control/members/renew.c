@@ -6,6 +6,7 @@
 #include "daemon/control/imports/bulk.h"
 #include "daemon/control/members/consequences.h"
 #include "daemon/control/search/lookup.h"
+#include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/own/history.h"
 #include "daemon/own/write.h"
@@ -206,17 +207,16 @@ static enum status note_repeat(void *context, uint64_t number, uint64_t time_s,
 
 static enum status look_up_all(struct request *request, struct renewals *renewals)
 {
-    struct store_txn *txn;
-    enum status status = request_read(request, &txn);
+    const uint64_t since_s = today_stamp_s(request->node) - REPEAT_SECONDS;
+    const bool may_repeat = renewals->years != 0 && !ARGUMENT(request, confirm)->flag;
+    enum status status = request_read(request, &renewals->txn);
 
+    if (status == OK && may_repeat)
+        status = server_await_edits(request, since_s);
     if (status != OK)
         return status;
     for (size_t i = 0; i < renewals->count && status == OK; i++)
         status = look_up(request, &renewals->list[i]);
-    renewals->txn = txn;
-    const uint64_t since_s = today_stamp_s(request->node) - REPEAT_SECONDS;
-    const bool may_repeat = renewals->years != 0 && !ARGUMENT(request, confirm)->flag;
-
     for (size_t i = 0; may_repeat && i < renewals->count && status == OK; i++)
         status = history_index_edits(request->node, renewals->list[i].id, since_s, note_repeat,
                                      renewals);

@@ -140,7 +140,7 @@ static enum status find_person(struct save *save, enum member_key by)
 
     member_index_search(node, by, save->op.fields, &search);
     while (member_index_next(&search)) {
-        if (member_index_key(BY_NUMBER, search.values, number))
+        if (member_index_exact_number(search.values, number))
             continue;
         if (save->op.has_id && memcmp(save->op.id, search.member.id, ID_SIZE) != 0)
             return members_refuse_two(save->request, save->op.id, search.member.id,
@@ -154,9 +154,12 @@ static enum status find_person(struct save *save, enum member_key by)
 
 static enum status find_by_address(struct save *save)
 {
-    const enum status status =
-        save->request->node->self->is_hq ? OK : find_person(save, BY_COVERED);
+    const bool has_layers = !save->request->node->self->is_hq;
+    enum status status = server_await_members(
+        save->request, MEMBER_KEY(BY_PERSON) | (has_layers ? MEMBER_KEY(BY_COVERED) : 0));
 
+    if (status == OK && has_layers)
+        status = find_person(save, BY_COVERED);
     return status == OK && !save->found ? find_person(save, BY_PERSON) : status;
 }
 

@@ -11,6 +11,7 @@
 #include "daemon/erasure/cut_off.h"
 #include "daemon/erasure/earlier.h"
 #include "daemon/erasure/remains.h"
+#include "daemon/gate/member_index.h"
 #include "daemon/own/fields.h"
 #include "daemon/trust/signing.h"
 #include "daemon/trust/standing.h"
@@ -121,7 +122,8 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
         return answer_report(request, writer, id, report);
     if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
-    if ((status = server_may_write_for(request, SIGNING_ERASURE)) != OK)
+    if ((status = server_may_write_for(request, SIGNING_ERASURE)) != OK ||
+        (status = server_await_members(request, MEMBER_KEY(BY_NAME))) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
     request->ops = 1;

@@ -256,33 +256,13 @@ static bool has_new_rows(const struct node *node, uint32_t index)
     return false;
 }
 
-const struct search_table *search_index_for_lookup(struct node *node, uint32_t feed)
-{
-    struct feed_index *feed_index = node->search_index->feed_indexes[feed];
-
-    feed_index->looked_up = true;
-    feed_index->lookup_version = feed_index->version;
-    return &feed_index->table;
-}
-
-/* Each new member is checked for duplicates, which must not read all members again.  So keep
- * that index until following the edits has cost about as much as building it. */
-static bool is_kept_for_lookups(const struct node *node, uint32_t index)
-{
-    const struct feed_index *feed_index = node->search_index->feed_indexes[index];
-
-    return index == node->feeds->own && feed_index->looked_up &&
-           feed_index->version - feed_index->lookup_version < feed_index->table.count / 2;
-}
-
 /* Spare the index of the feed `kept`, unless that is NO_PEER. */
 static void drop_idle(struct node *node, uint32_t kept)
 {
     bool dropped = false;
 
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
-        if (i != kept && node->search_index->feed_indexes[i] != NULL &&
-            !is_kept_for_lookups(node, i)) {
+        if (i != kept && node->search_index->feed_indexes[i] != NULL) {
             drop(node->search_index, i);
             dropped = true;
         }

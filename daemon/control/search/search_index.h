@@ -31,9 +31,7 @@ struct feed_index {
     } tier[TIERS_PUBLISHED];
     uint64_t history; /* this node's feed only: last history entry indexed */
     uint64_t version; /* starts at random, and grows with each change of the table */
-    bool looked_up;
-    uint64_t lookup_version; /* at the last lookup */
-    bool wanted;             /* an update has work left */
+    bool wanted;      /* an update has work left */
 };
 
 struct search_index {
@@ -50,8 +48,6 @@ enum status search_index_update(struct node *node, uint32_t only) MUST_CHECK;
  * or the argument "wait_ms" has run out.  A failure sets the request's error. */
 enum status search_index_await(struct request *request, uint32_t only,
                                bool *out_complete) MUST_CHECK;
-/* Return the table of an indexed feed.  This node's own then outlasts SEARCH_INDEX_IDLE_MS. */
-const struct search_table *search_index_for_lookup(struct node *node, uint32_t feed);
 /* Continue pending updates and free unused indexes.  Returns true if more work is ready. */
 bool search_index_turn(struct node *node);
 int64_t search_index_next_ms(const struct node *node);

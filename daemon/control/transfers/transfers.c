@@ -7,6 +7,8 @@
 #include "daemon/control/server.h"
 #include "daemon/control/transfers/known_person.h"
 #include "daemon/control/transfers/transfer_reply.h"
+#include "daemon/gate/numbers.h"
+#include "daemon/transfers/addresses.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 
@@ -63,6 +65,16 @@ static bool asks_to_merge(const struct request *request)
     return slice_is_text(ARGUMENT(request, answer)->text, "merge");
 }
 
+/* An acceptance compares the offered members with the present ones. */
+static enum status may_answer(struct request *request, enum answer answer)
+{
+    const enum status status = form_may_write(request, NULL);
+
+    if (status != OK || answer != ANSWER_ACCEPT)
+        return status;
+    return server_await_members(request, ADDRESSES_KEYS | NUMBERS_KEYS);
+}
+
 static enum status read_answer(struct request *request, enum answer *out_answer)
 {
     static const char *const words[] = { "accept", "refuse", "withdraw" };
@@ -71,7 +83,7 @@ static enum status read_answer(struct request *request, enum answer *out_answer)
         if (slice_is_text(ARGUMENT(request, answer)->text, words[answer]) ||
             (answer == ANSWER_ACCEPT && asks_to_merge(request))) {
             *out_answer = answer;
-            return form_may_write(request, NULL);
+            return may_answer(request, answer);
         }
     return request_error(request, USAGE, "chapterctl help members transfers",
                          "the answer must be accept, merge, refuse or withdraw");
