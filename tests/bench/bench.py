@@ -167,8 +167,6 @@ def main():
     print("%-12s %s" % facts[-1])
     table = results.table()
     print("\nMedian (smallest – largest) of %d runs\n\n%s" % (options.runs, as_text(table)))
-    for figure in results.missed():
-        print("missed: %s" % figure.text)
     if options.json:
         with open(options.json, "w") as file:
             json.dump({"facts": dict(facts), "values": results.values, "peers": results.peers}, file,

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MPL-2.0
 """The benchmark runs as a whole, measures every figure, and writes its results where they go."""
 
+import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -49,11 +51,15 @@ def test_beside_postgresql():
     if os.geteuid() != 0 or not TOOLS:
         skip("the comparison with PostgreSQL needs root and the package postgresql")
         return
-    run = subprocess.run(
-        [sys.executable, os.path.join(HERE, "bench.py"), "--members", "1000", "--runs", "1",
-         "--writes", "10", "--seconds", "2", "--peers", "--only", "write,catchup,used,update"],
-        capture_output=True, text=True, timeout=200)
-    check(run.returncode == 0 and run.stdout.count("of PostgreSQL's") == 9, run.stdout + run.stderr)
+    with tempfile.NamedTemporaryFile() as values:
+        run = subprocess.run(
+            [sys.executable, os.path.join(HERE, "bench.py"), "--members", "1000", "--runs", "1",
+             "--writes", "10", "--seconds", "2", "--peers", "--only", "write,catchup,used,update",
+             "--json", values.name], capture_output=True, text=True, timeout=200)
+        check(run.returncode == 0 and "PostgreSQL  " in run.stdout, run.stdout + run.stderr)
+        compared = set(json.load(values)["peers"])
+    check(compared >= {"shared_rate", "pair_single", "pair_many", "pair_write", "pair_sync",
+                       "update_single", "update_many", "catchup_seconds", "catchup_wire"}, compared)
 
 
 def test_a_loaded_machine_gets_no_results():
@@ -87,11 +93,12 @@ def test_erasure():
     check(run.returncode == 0 and "second erasure" in run.stdout, run.stdout + run.stderr)
 
 
-def test_writes():
+def test_two_builds():
     run = subprocess.run(
-        [sys.executable, os.path.join(HERE, "writes.py"), BIN, "--members", "100", "--runs", "1",
-         "--seconds", "1"], capture_output=True, text=True, timeout=200 * SLOW)
-    check(run.returncode == 0 and run.stdout.count("| 1.00 |") >= 2, run.stdout + run.stderr)
+        [sys.executable, os.path.join(HERE, "compare.py"), BIN, BIN, "--members", "100", "--runs",
+         "1", "--seconds", "1"], capture_output=True, text=True, timeout=200 * SLOW)
+    check(run.returncode == 0 and len(re.findall(r"\| \d+\.\d\d \|\n", run.stdout)) == 7,
+          run.stdout + run.stderr)
 
 
 def test_what_is_refused():
@@ -104,4 +111,4 @@ def test_what_is_refused():
 
 if __name__ == "__main__":
     main(test_what_is_refused, test_a_loaded_machine_gets_no_results, test_a_small_run,
-         test_beside_postgresql, test_lines, test_erasure, test_writes)
+         test_beside_postgresql, test_lines, test_erasure, test_two_builds)
