@@ -153,8 +153,9 @@ static void date_applications(struct node *node, const struct write_op *op,
 }
 
 /* The other answers follow from the chapters' feeds, but only the record remembers a removal.
- * That holds until a merge or a return brings a later application. */
-static void keep_removals(struct node *node, struct mp_writer *room)
+ * That holds until a merge or a return brings a later application.  The first chapter's answer
+ * stays too, or HQ would take the kind and the class from that chapter again (R29.16). */
+static void reset_answers(struct node *node, struct mp_writer *room)
 {
     struct write_scratch *scratch = &node->batch->scratch;
     const struct field_edit answers = fields_edit(scratch, ANSWERS_FIELD);
@@ -167,9 +168,13 @@ static void keep_removals(struct node *node, struct mp_writer *room)
         list.count = 0;
     for (size_t i = 0; i < list.count; i++) {
         const char *code = link_facts_receiver(node, list.codes[i]);
+        const struct slice answer =
+            application_answer(present ? answers.old : answers.text, code);
+        const enum member_status status = member_status_of(answer);
 
-        if (slice_is_text(application_answer(present ? answers.old : answers.text, code),
-                          ANSWER_REMOVED) &&
+        if (i == 0 && present && status != MEMBER_NONE && status != MEMBER_PENDING)
+            text_add(text, sizeof text, "%s:%s ", code, member_status_name(status));
+        if (slice_is_text(answer, ANSWER_REMOVED) &&
             (!present || application_number(application_answer(applied.text, code)) <=
                              application_number(application_answer(applied.old, code))))
             text_add(text, sizeof text, "%s:" ANSWER_REMOVED " ", code);
@@ -256,7 +261,7 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
         node->linked->changed |= list.count != 0 && !op->trial;
     }
     if (!takes_part || op->source == FROM_MERGE)
-        keep_removals(node, &room);
+        reset_answers(node, &room);
     bool returns = false;
 
     if (takes_part && !policy_may_link(op) &&
@@ -268,7 +273,7 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
         fields_edit(scratch, APPLIED_FIELD).given)
         date_applications(node, op, &room);
     if (returns)
-        keep_removals(node, &room);
+        reset_answers(node, &room);
     place(scratch);
     const struct field_edit number = fields_edit(scratch, "external_id");
 

@@ -212,6 +212,19 @@ def test_a_merger_is_no_first_answer():
         equal(fr.json("members", "list", "--undated"), [])
 
 
+def test_a_merge_at_hq_is_no_first_answer():
+    with federation() as (f, hq, fr):
+        person = sign_up(hq, "Ida Graf", "fr")
+        ida = approve(fr, person)
+        answered(hq, person)
+        fr.ctl("members", "edit", ida, "kind=organization")
+        hq.ctl("members", "edit", person, "status=lapsed")
+        becomes(fr, ida, status="lapsed", hq_link="extra")
+        answered(hq, person, "lapsed")
+        hq.ctl("members", "merge", person, hq.add(**row("Ida Graff"))["id"])
+        equal(answered(hq, person)["kind"], "individual")
+
+
 def test_a_life_member_is_told():
     with federation() as (f, hq, fr):
         ida = fr.add(**row("Ida Graf", expires="life"))["id"]
