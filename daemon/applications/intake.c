@@ -57,6 +57,12 @@ bool intake_is_current(const struct node *node)
            node->intake->since >= hq_mark(node)->seq;
 }
 
+bool intake_expects(const struct node *node, uint64_t seq)
+{
+    return node->intake->since < seq && links_to_hq(node) != NULL &&
+           node->intake->pause_ms <= WANT_TIMEOUT_MS;
+}
+
 bool intake_is_in_list(const struct node *node)
 {
     return node->intake->asked.request != 0 ||

@@ -35,6 +35,9 @@ void intake_on_answer(struct node *node, struct link *link, struct slice message
 enum status intake_turn(struct node *node) MUST_CHECK;
 int64_t intake_next_ms(const struct node *node);
 bool intake_is_current(const struct node *node);
+/* Check whether HQ is about to say what its change `seq` means for this chapter.  That is not
+ * so if HQ is offline, or has left a request unanswered. */
+bool intake_expects(const struct node *node, uint64_t seq);
 /* Check whether HQ has yet to answer a part of the range that the chapter last asked for. */
 bool intake_is_in_list(const struct node *node);
 

@@ -6,6 +6,7 @@
 #include "daemon/gate/link_facts.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 
@@ -75,6 +76,24 @@ bool refresh_is_current(struct node *node, const struct linked_member *member)
 
     return member->state.known && !member->state.held && read_row(node, member->id, &row) &&
            is_current(&row, member->state);
+}
+
+static bool is_former(enum member_status status)
+{
+    return status == MEMBER_LAPSED || status == MEMBER_LEFT;
+}
+
+bool refresh_is_premature(struct node *node, const struct linked_member *member)
+{
+    struct stored_row row;
+    struct change record;
+
+    return is_former(member->status) && member->state.known && !intake_is_current(node) &&
+           read_row(node, member->id, &row) &&
+           !is_former(link_derive(&row.layers, member->state, &row.terms).status) &&
+           typed_records_get(node, feeds_find(node, "hq"), RECORD_MEMBER, row.person.id,
+                             &record) &&
+           intake_expects(node, record.seq);
 }
 
 enum status refresh_member(struct node *node, const struct linked_member *member, bool releases)

@@ -13,6 +13,10 @@
 /* Check whether the member is an ordinary one whom refresh_member() would leave alone. */
 bool refresh_is_current(struct node *node, const struct linked_member *member);
 
+/* Check whether a former member would return because of a change at HQ whose private part is
+ * still on its way.  That part may drop this chapter, or leave the fee to it. */
+bool refresh_is_premature(struct node *node, const struct linked_member *member);
+
 /* With `releases`, the operator has confirmed the changes to a held member.  Return REFUSED if
  * members may not change now. */
 enum status refresh_member(struct node *node, const struct linked_member *member,

@@ -225,6 +225,20 @@ def test_a_merge_at_hq_is_no_first_answer():
         equal(answered(hq, person)["kind"], "individual")
 
 
+def test_a_return_to_another_chapter_ends_nothing_again():
+    with federation() as (f, hq, fr):
+        person = sign_up(hq, "Ida Graf", "fr")
+        ida = approve(fr, person)
+        hq.ctl("members", "edit", person, "status=left")
+        becomes(fr, ida, status="left", hq_version=record(hq, person)["hq_version"])
+        f.pass_to("2031-03-20 12:00")
+        f.hurry_to(f.now() + 3)
+        hq.ctl("members", "edit", person, "status=active", "applies_to=none")
+        becomes(fr, ida, status="left", hq_version=record(hq, person)["hq_version"])
+        former, = fr.ask("retention.show", years=1, all=True)["members"]
+        equal(former["ended"], "2031-03-10")
+
+
 def test_a_life_member_is_told():
     with federation() as (f, hq, fr):
         ida = fr.add(**row("Ida Graf", expires="life"))["id"]
