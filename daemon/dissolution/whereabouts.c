@@ -195,6 +195,8 @@ static bool has_own_facts(const struct slice values[TIERS_ALL])
     struct layers layers;
 
     layers_read(values, &layers);
+    if (layers_get(&layers, "mail").shown.size != 0) /* it goes along, even if it is HQ's */
+        return true;
     for (size_t i = 0; i < layers.count; i++) {
         const struct layer_field *field = &layers.fields[i];
 

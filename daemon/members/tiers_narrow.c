@@ -46,7 +46,7 @@ static void take(const struct tier_config *tier_config, enum tier tier,
 
     while (mp_fields_next(&field)) {
         const struct slice name = layers_base_name(field.name);
-        enum tier wanted = tiers_of_value(tier_config, name, field.raw, organization);
+        enum tier wanted = tiers_of_layered(tier_config, field.name, field.raw, organization);
 
         /* A restored node may not know yet that HQ has declared classes. */
         if (slice_is_text(name, CLASS_FIELD))

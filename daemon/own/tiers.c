@@ -6,6 +6,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/classes.h"
+#include "proto/members/layers.h"
 #include "proto/members/life.h"
 #include "proto/members/person.h"
 
@@ -89,6 +90,16 @@ enum tier tiers_of_value(const struct tier_config *tier_config, struct slice fie
         with_address = !slice_is_text(field, tier_config->choices[i].field);
     return tiers_of_field(tier_config, with_address ? slice_of_text("email") : field,
                           organization);
+}
+
+enum tier tiers_of_layered(const struct tier_config *tier_config, struct slice field,
+                           struct slice raw, bool organization)
+{
+    /* Only this empty value says that an unsubscription is HQ's, so a restore must bring both
+     * back. */
+    if (slice_is_text(field, LAYER_OWN "mail") && slice_is_text(raw, "\xa0"))
+        raw = slice_of_text("\xa2no");
+    return tiers_of_value(tier_config, layers_base_name(field), raw, organization);
 }
 
 static int compare_choices(const void *a, const void *b)

@@ -47,6 +47,9 @@ enum tier tiers_of_field(const struct tier_config *tier_config, struct slice fie
  * member must know that the member wants no mail. */
 enum tier tiers_of_value(const struct tier_config *tier_config, struct slice field,
                          struct slice raw, bool organization);
+/* Do the same for a field of a row, which may be a hidden value of a layer (R29.4). */
+enum tier tiers_of_layered(const struct tier_config *tier_config, struct slice field,
+                           struct slice raw, bool organization);
 /* Return true if other nodes count by the field. */
 bool tiers_is_fixed(struct slice field);
 /* Return false for such a field, except for member_class while it is a custom field. */

@@ -267,7 +267,10 @@ void transfer_write_fields(struct mp_writer *writer, const struct transfer *tran
 
     const size_t map = mp_map_begin(writer);
     while (mp_fields_next(&field)) {
-        if (!transfer_leaves_out(transfer, field.name) &&
+        /* Any unsubscription becomes the receiver's own, so that no merge can lose it. */
+        const bool says_whose_mail = slice_is_text(field.name, LAYER_OWN "mail");
+
+        if (!transfer_leaves_out(transfer, field.name) && !says_whose_mail &&
             (keeps_link || !transfer_is_link_field(values, field.name))) {
             mp_write_str(writer, field.name);
             mp_write_raw(writer, field.raw);

@@ -260,6 +260,24 @@ def test_settings_of_a_former_version_wait_for_the_operator():
         until(f, lambda: "language" in f.hq.json("members", "show", ida), "new values are shared")
 
 
+def test_a_restored_chapter_knows_whose_unsubscription_it_shows():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        ida = sign_up(hq, "Ida Graf", "fr", mail="no")
+        ida_here = linked(fr, ida, mail="no")["id"]
+        save(fr)
+        fr.ctl("members", "edit", ida_here, "mail=no")
+        omar = sign_up(hq, "Omar Joly", "fr", mail="no")
+        linked(fr, omar, mail="no")
+        f.hq_has_all()
+        go_back(fr)
+        recover(fr)
+        for person in ida, omar:
+            hq.ctl("members", "edit", person, "mail=", "language=de")
+        found = [linked(fr, person, language="de").get("mail") for person in (ida, omar)]
+        check(found == ["no", None], found)
+
+
 def test_an_unsubscription_from_before_the_chapters_upgrade():
     if not (former := former_programs(OLDEST)):
         return
@@ -288,4 +306,5 @@ if __name__ == "__main__":
          test_a_rolled_back_hq_changes_no_past_result,
          test_applications_that_no_version_confirms,
          test_settings_of_a_former_version_wait_for_the_operator,
+         test_a_restored_chapter_knows_whose_unsubscription_it_shows,
          test_an_unsubscription_from_before_the_chapters_upgrade)
