@@ -3,6 +3,7 @@
 #include "daemon/erasure/former.h"
 #include "daemon/own/history.h"
 #include "daemon/records/member_scan.h"
+#include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
@@ -23,6 +24,19 @@ static int32_t later_of(int32_t a, int32_t b)
 
 /* --- the rows ----------------------------------------------------------------------------- */
 
+/* A restore loses the notes of ended.h, and its rows need not be in the order of their dates.
+ * A date between the copy and the recovery is credible all the same. */
+static void date_recovered(struct node *node, struct slice value, struct former *former)
+{
+    const struct restored report = restored_get(node);
+    uint64_t updated_s = 0;
+
+    if (report.copy_s != 0 && mp_map_get_uint(value, "updated", &updated_s) &&
+        updated_s >= report.copy_s && updated_s <= report.went_back_s &&
+        updated_s / DATE_SECONDS < (uint64_t)former->changed)
+        former->changed = (int32_t)(updated_s / DATE_SECONDS);
+}
+
 /* The chapter may keep the dates in any tier. */
 static enum status read_dates(struct node *node, const struct change *row,
                               struct former *former)
@@ -34,6 +48,7 @@ static enum status read_dates(struct node *node, const struct change *row,
         return status;
     const int32_t joined = history_date(values, "joined", INT32_MIN);
 
+    date_recovered(node, row->value[TIER_FEDERATION], former);
     former->stated = later_of(history_date(values, "expires", INT32_MIN), joined);
     former->ended = ended_of(node, row->id, values, row->seq, former->changed);
     former->ended.day = later_of(former->ended.day, joined);

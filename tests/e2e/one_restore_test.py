@@ -278,6 +278,25 @@ def test_a_restored_chapter_knows_whose_unsubscription_it_shows():
         check(found == ["no", None], found)
 
 
+def test_a_restored_chapter_dates_a_refusal():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        ida = sign_up(hq, "Ida Graf", "fr")
+        member = linked(fr, ida)["id"]
+        save(fr)
+        f.hurry_to(f.now() + 2)
+        fr.ctl("members", "edit", member, "status=left")
+        f.pass_to("2031-06-28 12:00")
+        fr.add(name="Omar Joly")
+        hq.ctl("members", "edit", ida, "applies_to=none")
+        until(f, lambda: members(fr)["Ida Graf"]["hq_link"] == "ended", "the link ends")
+        f.hq_has_all()
+        go_back(fr)
+        recover(fr)
+        former, = fr.ask("retention.show", years=1, all=True)["members"]
+        check(former["ended"] == "2031-06-20", former)
+
+
 def test_an_unsubscription_from_before_the_chapters_upgrade():
     if not (former := former_programs(OLDEST)):
         return
@@ -307,4 +326,5 @@ if __name__ == "__main__":
          test_applications_that_no_version_confirms,
          test_settings_of_a_former_version_wait_for_the_operator,
          test_a_restored_chapter_knows_whose_unsubscription_it_shows,
+         test_a_restored_chapter_dates_a_refusal,
          test_an_unsubscription_from_before_the_chapters_upgrade)
