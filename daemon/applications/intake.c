@@ -101,6 +101,17 @@ static struct link_state state_after(struct node *node, const struct arrival *ar
     return state;
 }
 
+/* Like the gate, compare the name only if there is no address. */
+static bool was_erased_before(struct node *node, const struct arrival *arrival)
+{
+    const struct slice email = mp_map_text(arrival->entry.fields, "email");
+    const struct slice name = mp_map_text(arrival->entry.fields, "name");
+
+    return email.size != 0
+               ? erased_was_before(node, ERASED_EMAIL, email, arrival->state.applied_s)
+               : erased_was_before(node, ERASED_NAME, name, arrival->state.applied_s);
+}
+
 /* `member` has the status NONE if it is new, and the link NONE if it gets its link now. */
 static enum status write_entry_to(struct node *node, const struct arrival *arrival,
                                   const struct linked_member *member, enum hq_link link)
@@ -108,7 +119,6 @@ static enum status write_entry_to(struct node *node, const struct arrival *arriv
     CLEANUP(mp_writer_done) struct mp_writer shared = { 0 };
     const struct applicant *entry = &arrival->entry;
     const struct link_state state = state_after(node, arrival, member);
-    const struct slice email = mp_map_text(entry->fields, "email");
     char state_text[LINK_STATE_SIZE];
     char hq_id[UUID_TEXT_SIZE];
     char version[24];
@@ -119,9 +129,8 @@ static enum status write_entry_to(struct node *node, const struct arrival *arriv
     if (shared.status != OK)
         return shared.status;
     const struct write_op op = { .source = FROM_HQ,
-                                 .again = entry->rejoined ||
-                                          erased_was_before(node, ERASED_EMAIL, email,
-                                                            arrival->state.applied_s),
+                                 .again = entry->rejoined || was_erased_before(node, arrival),
+                                 .applied_s = arrival->state.applied_s,
                                  .hq_layer = mp_writer_bytes(&shared) };
 
     if (state.held && !hq_link_is_linked(member->link))

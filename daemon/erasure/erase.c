@@ -410,6 +410,7 @@ static enum status write_erasure_record(struct node *node, const uint8_t id[ID_S
     if (status != OK || (status = erase_put_state(node, record, &state)) != OK ||
         (status = store_put_meta_uint(&node->turn->txn, erased_fact(record, FACT_SEQ, key),
                                       node->batch->seq)) != OK ||
+        (status = erased_note_time(node, record)) != OK ||
         (status = typed_records_wipe(node)) != OK)
         return status;
     return store_put_meta_uint(&node->turn->txn, erased_fact(record, FACT_EPOCH, key),

@@ -81,10 +81,11 @@ static enum status look_at_erasure(struct node *node, const struct change *recor
     const struct erasure_state state = erase_read_state(record->value[TIER_FEDERATION]);
     char key[META_NAME_SIZE];
     uint64_t epoch = 0;
-    const enum status status =
+    enum status status =
         store_get_meta_uint(&node->turn->txn, erased_fact(record->id, FACT_EPOCH, key), &epoch);
 
-    if (status != OK)
+    /* A restore or an older version leaves a record without its time. */
+    if (status != OK || (status = erased_note_time(node, record->id)) != OK)
         return status;
     if (epoch != feeds_own_mark(node)->epoch) {
         node->pending_work->erasures_known = false;

@@ -378,6 +378,15 @@ static bool has_new_term(const struct search *search, const struct gone_note *no
                      !has_record(search->node, RECORD_DEPARTURE, note);
 }
 
+static bool has_applied_since_erasure(const struct search *search, const struct gone_note *note)
+{
+    uint8_t id[ID_SIZE];
+
+    memcpy(id, note->departure, ID_SIZE);
+    typed_records_mark_id(RECORD_ERASURE, id);
+    return erased_record_was_before(search->node, id, search->op->applied_s);
+}
+
 static enum status judge_note(void *context, const struct gone_note *note)
 {
     const struct search *search = context;
@@ -397,7 +406,8 @@ static enum status judge_note(void *context, const struct gone_note *note)
     /* If a mover is erased after their history expires, only the note identifies them. */
     if (is_deliberate(search))
         return erased && note->match == FINGERPRINT_SAME &&
-                       has_record(search->node, RECORD_DEPARTURE, note)
+                       has_record(search->node, RECORD_DEPARTURE, note) &&
+                       !has_applied_since_erasure(search, note)
                    ? refuse(search->result, REFUSAL("matches-erased"), MATCHES_ERASED)
                    : NOT_FOUND;
     if (erased ? outlasted_erasures(search->node, search->op) : is_outdated(search, note))

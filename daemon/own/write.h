@@ -55,6 +55,7 @@ struct write_op {
     uint64_t import;      /* if not 0: the import whose mark a new member may get right away */
     uint64_t removed_seq; /* if not 0: the removal that the change takes back */
     uint64_t present_s;   /* if not 0: a time at which that member was still here */
+    uint64_t applied_s;   /* if not 0: when the person applied at HQ */
     uint64_t plan; /* if not 0: the plan that the change is part of (gate/import_lock.h) */
     struct slice fields;   /* for a put: MessagePack map of name -> text | uint | nil */
     struct slice hq_layer; /* if not empty: such a map of all values from HQ's record */

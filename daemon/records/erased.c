@@ -118,6 +118,30 @@ static enum status note_fact(struct node *node, const uint8_t member[ID_SIZE], c
     return store_put_meta_uint(&node->turn->txn, erased_fact(record, fact, name), 1);
 }
 
+enum status erased_note_time(struct node *node, const uint8_t record[ID_SIZE])
+{
+    char key[META_NAME_SIZE];
+    uint64_t time_s = 0;
+    const enum status status =
+        store_get_meta_uint(&node->turn->txn, erased_fact(record, FACT_TIME, key), &time_s);
+
+    if (status != OK || time_s != 0)
+        return status;
+    return turn_write(node) == NULL
+               ? node->turn->error
+               : store_put_meta_uint(&node->turn->txn, key, clock_wall_s());
+}
+
+bool erased_record_was_before(struct node *node, const uint8_t record[ID_SIZE], uint64_t time_s)
+{
+    char key[META_NAME_SIZE];
+    uint64_t known_s = 0;
+
+    return store_get_meta_uint(&node->turn->txn, erased_fact(record, FACT_TIME, key),
+                               &known_s) == OK &&
+           known_s != 0 && known_s < time_s;
+}
+
 static const char *feed_fact(const uint8_t member[ID_SIZE], const char *code,
                              char out[META_NAME_SIZE])
 {

@@ -123,6 +123,7 @@ enum status erased_recall(struct node *node, const struct change *row) MUST_CHEC
 /* A fact is a number, stored under the id of the erasure record and one of these names. */
 #define FACT_EPOCH "epoch"     /* the epoch in which this node last acted on the record */
 #define FACT_SEQ "seq"         /* the change that first wrote the record */
+#define FACT_TIME "time"       /* this node knew of the erasure by that time */
 #define FACT_ARRIVED "arrived" /* 1: the history showed a transfer from another chapter */
 #define FACT_LEFT "left"       /* 1: the history ended with a transfer to another chapter */
 #define FACT_TERM "term"       /* the expiry date, if the retention rule came before it */
@@ -134,6 +135,11 @@ enum status erased_recall(struct node *node, const struct change *row) MUST_CHEC
 /* Format the meta key of a fact. Return `out`. */
 const char *erased_fact(const uint8_t record[ID_SIZE], const char *fact,
                         char out[META_NAME_SIZE]);
+/* Record FACT_TIME, unless it is known. */
+enum status erased_note_time(struct node *node, const uint8_t record[ID_SIZE]) MUST_CHECK;
+/* Check whether the erasure with this record is known to have happened before that time. */
+bool erased_record_was_before(struct node *node, const uint8_t record[ID_SIZE],
+                              uint64_t time_s);
 enum status erased_note_roll(struct node *node, const uint8_t member[ID_SIZE],
                              const char *date) MUST_CHECK;
 /* Record, or check, that HQ erased the member from a revoked chapter's feed. */

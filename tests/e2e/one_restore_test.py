@@ -278,6 +278,29 @@ def test_a_restored_chapter_knows_whose_unsubscription_it_shows():
         check(found == ["no", None], found)
 
 
+def test_erased_people_apply_to_a_restored_chapter():
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        ida = fr.add(name="Ida Graf", email="ida.graf@example.org")["id"]
+        fr.ask("members.erase", id=fr.add(name="Omar Joly")["id"])
+        save(fr, "rollback")
+        f.agree()
+        offer = fr.json("members", "transfer", ida, "--to", "lu")["id"]
+        until(f, lambda: lu.ask("transfers.list")["transfers"], "the offer arrives")
+        lu.ctl("members", "transfers", "accept", offer)
+        until(f, lambda: members(lu) and not fr.ask("transfers.list")["transfers"], "she moves")
+        f.hq_has_all()
+        go_back(fr, "rollback")
+        recover(fr)
+        lu.ask("members.erase", id=members(lu)["Ida Graf"]["id"])
+        until(f, lambda: "event=erased_after_transfer" in pathlib.Path(fr.log).read_text(),
+              "fr follows the erasure")
+        f.hurry_to(f.now() + 3)
+        linked(fr, sign_up(hq, "Ida Graf", "fr"), status="pending")
+        linked(fr, hq.add(name="Omar Joly", applies_to="fr")["id"], status="pending")
+        f.check_logs(["event=recovering"])
+
+
 def test_a_restored_chapter_dates_a_refusal():
     with Dated() as f:
         hq, fr = f.hq, f.join("fr")
@@ -326,5 +349,5 @@ if __name__ == "__main__":
          test_applications_that_no_version_confirms,
          test_settings_of_a_former_version_wait_for_the_operator,
          test_a_restored_chapter_knows_whose_unsubscription_it_shows,
-         test_a_restored_chapter_dates_a_refusal,
+         test_erased_people_apply_to_a_restored_chapter, test_a_restored_chapter_dates_a_refusal,
          test_an_unsubscription_from_before_the_chapters_upgrade)
