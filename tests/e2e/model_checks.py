@@ -51,6 +51,9 @@ def compare_alarms(w, *undecided):
         expected = {*undecided, "life-ends-at-hq",  # see compare_life_notices()
                     *["lapses-waiting"] * bool(w.model.overdue_at(code)),
                     *["in-grace"] * (sum(map(w.model.expired, own)) > 5)}
+        if any(x.lapsed_by_undo and x.expires and not w.model.expired(x)
+               for p in w.model.people if (x := p.at.get(code))):
+            expected.add("lapsed-paid-up")
         if any(x.keeps_end for x in own):
             expected.add("end-from-hq")
         if code == HQ and any(office != HQ and count > 5 and (w.model.today - date).days <= 7

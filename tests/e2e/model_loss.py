@@ -69,14 +69,28 @@ class Loss:
         if self.happens:
             restores.recover(self.node)
             f.hurry_to(f.now() + 61)  # counts wait this long for changes that peers offer
+            self.decide_surplus()
             self.put_back()
+        self.w.lapse(self.code)  # like any node that starts, it checks for expired memberships
         checks.compare_people(self.w)
+        if self.writes_early:
+            checks.equal("offices after the loss", self.node.ctl("offices")[1].count("Ida Graf"), 1)
         found = {row["name"]: (row.get("email"), row.get("applies_to", "none"))
                  for row in rows(f.hq.control, chapter=HQ)}
         for person in self.w.model.people:
             if HQ in person.at and "lyon" in self.w.chapters():  # a dissolved one stays named
                 checks.equal("address and chapters of " + person.name, found[person.name],
                              (person.email, text(person.applies_to)), [person.name])
+
+    def decide_surplus(self):
+        """A rolled-back node may ask about records that its feed lacks.  The operator keeps the
+        office that they have just entered, and drops the members who are gone."""
+        for row in self.node.json("surplus", "list"):
+            checks.equal("surplus after a " + self.how, (self.how, row["here"]),
+                         ("rollback", "gone"))
+            checks.equal("present members in the surplus",
+                         {row["id"]} & {*self.w.ids[self.code].values()}, set())
+            self.node.ctl("surplus", "adopt" if row["type"] == "office" else "discard", row["id"])
 
     def drop_removed(self):
         """A chapter that has removed a person cannot tell a restored HQ of their application.  So
