@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* distinct.h - Count the different values of a column in fixed memory.
  *
- * values.c fills one set for each column when the file is first read.  row_status.c and
+ * values.c fills one set for each column when the file is first read.  status_columns.c and
  * countries.c then judge each value once. */
 #ifndef CHAPTERCTL_DISTINCT_H
 #define CHAPTERCTL_DISTINCT_H

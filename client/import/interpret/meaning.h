@@ -2,7 +2,7 @@
 /* meaning.h - Tell what one value says about membership and about consent to mail.
  *
  * The same word means different things in different columns: "yes" ends the mail under "Do not
- * email" and the membership under "Deceased".  row_status.c calls this module for each
+ * email" and the membership under "Deceased".  status_columns.c calls this module for each
  * different value of such a column, and asks about the values that are not understood. */
 #ifndef CHAPTERCTL_MEANING_H
 #define CHAPTERCTL_MEANING_H

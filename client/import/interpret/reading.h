@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* reading.h - Define what the modules that interpret values know about the file.
  *
- * values.c fills in this struct and shares it with date_columns.c, row_status.c and
+ * values.c fills in this struct and shares it with date_columns.c, status_columns.c and
  * countries.c. */
 #ifndef CHAPTERCTL_READING_H
 #define CHAPTERCTL_READING_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* status_column.h - Define a column that bears on status or consent.
  *
- * row_status.c fills in this struct and shares it with categories.c. */
+ * status_columns.c fills in this struct and shares it with categories.c and row_status.c. */
 #ifndef CHAPTERCTL_STATUS_COLUMN_H
 #define CHAPTERCTL_STATUS_COLUMN_H
 

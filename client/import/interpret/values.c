@@ -338,14 +338,14 @@ enum status values_decide(struct values *values, struct values_question *out_que
     values->reading.exported = values->rules.exported;
     values->reading.class_at = class_column_find(&values->reading, &values->layout);
     values->reading.chapters_at = chapter_column_find(&values->reading, &values->layout);
-    row_status_settle_on_hold(&values->survey);
+    status_columns_settle_on_hold(&values->survey);
     date_columns_decide(values->dates);
-    row_status_decide(&values->status_columns, &values->reading, values->dates);
+    status_columns_decide(&values->status_columns, &values->reading, values->dates);
     values->status_columns.sets_mail |= values->remarks.sets_mail;
     values->status_columns.sets_status |= values->remarks.sets_status;
     values->status_columns.status_for_new &= !values->remarks.sets_status;
-    row_status_decide_rest(&values->status_columns,
-                           survey->sections.set_status || values->wants_status);
+    status_columns_decide_rest(&values->status_columns,
+                               survey->sections.set_status || values->wants_status);
     countries_check_states(&values->reading);
     /* A list of unsubscribed addresses needs no names. */
     if (!derive(&values->layout,
