@@ -8,13 +8,12 @@
 #ifndef CHAPTERD_GATE_MEMBERSHIP_H
 #define CHAPTERD_GATE_MEMBERSHIP_H
 
-#include "proto/record.h"
+#include "proto/members/life.h"
 
 struct node;
 struct write_op;
 struct write_result;
 
-#define MEMBERSHIP_NO_DATE INT32_MIN
 #define MEMBERSHIP_YEARS_MAX 100
 
 /* The dates that an expiry date is compared with. */
@@ -73,7 +72,5 @@ void membership_apply(struct node *node, const struct write_op *op,
 /* Return the expiry date after a renewal by `years`.  A new member has MEMBERSHIP_NO_DATE. */
 int32_t membership_extended(int32_t expires, unsigned years,
                             const struct membership_dates *dates);
-/* Return true if the membership has no end, so that any expiry date would shorten it. */
-bool membership_is_endless(enum member_status status, int32_t expires);
 
 #endif

@@ -4,7 +4,8 @@
  * The preferred one wins where both have a value.  However, the result has the earliest join
  * date, the latest end date with the status that follows from it, and any unsubscription or
  * suspension.  A former membership does not decide the class or the kind.  merge.c applies this
- * rule to two records, and reviews.c to a row and a record. */
+ * rule to two records, and reviews.c to a row and a record.  proto/members/merge_rule.h
+ * compares the two memberships. */
 #ifndef CHAPTERD_MEMBERS_MERGE_FIELDS_H
 #define CHAPTERD_MEMBERS_MERGE_FIELDS_H
 

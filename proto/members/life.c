@@ -22,3 +22,9 @@ bool life_parse_end(struct slice end, int32_t *out_days)
     *out_days = DATE_MAX;
     return true;
 }
+
+bool life_is_endless(enum member_status status, int32_t expires)
+{
+    return expires == MEMBERSHIP_NO_DATE &&
+           (status == MEMBER_ACTIVE || status == MEMBER_SUSPENDED);
+}

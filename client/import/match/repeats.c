@@ -16,6 +16,7 @@
 #include "proto/base/date.h"
 #include "proto/base/text_key.h"
 #include "proto/fields.h"
+#include "proto/members/merge_rule.h"
 #include "proto/members/person.h"
 
 /* The fields that the latest row takes from an earlier one if its own cell is empty. */
@@ -26,7 +27,6 @@ static const char *const details[] = { FIELDS_INHERITED };
 #define CURRENT (2u << DETAIL_COUNT)  /* the row is for a term that counts today */
 #define RUNNING (8u << DETAIL_COUNT)  /* the same, but it may be suspended or undated */
 #define MERGED (16u << DETAIL_COUNT)  /* the opposite of UNMERGED */
-#define PAID_UP (32u << DETAIL_COUNT) /* RUNNING, and not only thanks to a grace period */
 
 /* Dates such as 03/04/2024 are read both ways until all rows have been seen. */
 enum date_reading { DAY_FIRST, MONTH_FIRST, READINGS };
@@ -37,9 +37,10 @@ struct entry {
     uint64_t offset; /* of the row */
     uint64_t facts;  /* a hash of the status, the dates and the consent */
     struct recency recency[READINGS];
+    struct merge_term term;
     int32_t joined; /* INT32_MAX if there is no date */
     unsigned has;   /* one bit for each valid detail, and the flags above */
-    bool no_mail, suspended;
+    bool no_mail;
     bool shares_number; /* with the group's first row, which is someone else */
     bool yields;        /* the term is cancelled or unpaid, which does not end another one */
     bool ended;         /* the status is left or suspended */
@@ -65,6 +66,7 @@ struct repeats {
     size_t source[RECENCY_KEYS]; /* columns of the file */
     bool accepted;               /* the user has answered REPEATS_QUESTION */
     bool shows[READINGS];        /* a date in the file can only be read this way */
+    struct merge_dates dates;
     struct stored_row one;
     struct stored_row other;
 };
@@ -99,6 +101,7 @@ enum status repeats_new(struct import *import, struct sorter **lines,
     if (repeats == NULL)
         return NO_MEMORY;
     repeats->import = import;
+    repeats->dates = statuses_dates(&import->plan.statuses);
     repeats->lines.sorter = *lines;
     *lines = NULL;
     for (size_t i = 0; i < DETAIL_COUNT; i++)
@@ -177,9 +180,10 @@ static bool answers_about_mail(const struct import *import)
 }
 
 /* A suspension, a death and a date of leaving are about the person, and not about one term. */
-static void weigh_term(const struct import *import, enum member_status status,
+static void weigh_term(const struct repeats *repeats, enum member_status status,
                        struct entry *entry)
 {
+    const struct import *import = repeats->import;
     const struct values *values = import->row_values;
     const bool endless = status <= MEMBER_ACTIVE && values_never_expires(values);
 
@@ -188,20 +192,17 @@ static void weigh_term(const struct import *import, enum member_status status,
         entry->recency[reading].key[RECENCY_EXPIRES] = endless ? DATE_MAX : 0;
         entry->recency[reading].known |= 1u << RECENCY_EXPIRES;
     }
-    const bool is_paid =
-        statuses_find(&import->plan.statuses, (struct status_row){ .date_changed = true },
-                      entry->recency->key[RECENCY_EXPIRES]) == MEMBER_NONE;
-    const struct status_row renewal = { .was = MEMBER_LAPSED, .date_changed = true };
-    const bool is_paid_up =
-        statuses_find(&import->plan.statuses, renewal, entry->recency->key[RECENCY_EXPIRES]) ==
-        MEMBER_ACTIVE;
+    const bool has_end = entry->recency->known & 1u << RECENCY_EXPIRES;
+    /* A row with only a year or a timestamp does not say whether its term goes on. */
+    const bool is_undated = entry->recency->known == 0;
 
-    entry->suspended = status == MEMBER_SUSPENDED;
-    if (status <= MEMBER_ACTIVE && is_paid)
+    entry->term.status = status == MEMBER_NONE ? MEMBER_ACTIVE : status;
+    entry->term.expires = has_end ? entry->recency->key[RECENCY_EXPIRES] : MEMBERSHIP_NO_DATE;
+    if ((has_end || is_undated) && status != MEMBER_PENDING &&
+        !merge_rule_is_over(entry->term, repeats->dates))
+        entry->has |= RUNNING;
+    if ((entry->has & RUNNING) && has_end && entry->term.status == MEMBER_ACTIVE)
         entry->has |= CURRENT;
-    if ((status <= MEMBER_ACTIVE || entry->suspended) &&
-        (is_paid || entry->recency->known == 0))
-        entry->has |= RUNNING | (is_paid_up || entry->recency->known == 0 ? PAID_UP : 0);
     entry->yields =
         status == MEMBER_PENDING || status == MEMBER_LAPSED ||
         (status == MEMBER_LEFT &&
@@ -238,7 +239,7 @@ static void summarize(const struct repeats *repeats, const struct csv_row *row,
         entry->has |= ANSWERED;
     entry->has |=
         json_object_size(state_gone_row(repeats->import, row->line)) == 0 ? UNMERGED : MERGED;
-    weigh_term(repeats->import, status, entry);
+    weigh_term(repeats, status, entry);
 }
 
 enum status repeats_collect(struct repeats *repeats, const struct csv_row *row)
@@ -391,8 +392,8 @@ static enum status add_to_group(struct repeats *repeats, struct group *group, ui
         group->joined = entry.joined;
     group->has |= entry.has;
     group->any_yields |= entry.yields;
-    group->any_suspended |= entry.suspended;
-    group->any_ends |= entry.ended && !entry.yields && !entry.suspended;
+    group->any_suspended |= entry.term.status == MEMBER_SUSPENDED;
+    group->any_ends |= entry.term.status == MEMBER_LEFT && !entry.yields;
     group->has_pair |= !first && identity != NAMESAKES;
     group->outdates_first |= identity == ONE_PERSON && entry.facts != group->first.facts;
     if (identity > group->identity)
@@ -407,10 +408,27 @@ struct search {
     enum date_reading reading;
     unsigned keys;       /* of recency */
     unsigned has;        /* only rows that have this bit take part, unless it is 0 */
+    bool as_merge;       /* the merge rule compares the terms before `keys` do */
     struct entry latest; /* the last of several equally late rows; line is 0 if there is none */
     bool tie;            /* there are several */
     bool conflict;       /* and their facts differ */
 };
+
+/* Return a positive number if the entry is later than the latest so far, and 0 for a tie. */
+static int compare_to_latest(const struct repeats *repeats, const struct search *search,
+                             const struct entry *entry)
+{
+    const struct entry *latest = &search->latest;
+
+    if (latest->line == 0)
+        return 1;
+    if (search->as_merge && merge_rule_outlasts(entry->term, latest->term, repeats->dates))
+        return 1;
+    if (search->as_merge && merge_rule_outlasts(latest->term, entry->term, repeats->dates))
+        return -1;
+    return recency_compare(&entry->recency[search->reading], &latest->recency[search->reading],
+                           search->keys);
+}
 
 static enum status find_latest(struct repeats *repeats, const struct group *group,
                                struct search *search)
@@ -418,13 +436,11 @@ static enum status find_latest(struct repeats *repeats, const struct group *grou
     for (uint64_t at = group->begin; at < group->end; at += sizeof(struct entry)) {
         struct entry entry;
         const enum status status = get_entry(&repeats->entries, at, &entry);
-        int order = 1;
 
         if (status != OK)
             return status;
-        if (search->latest.line != 0)
-            order = recency_compare(&entry.recency[search->reading],
-                                    &search->latest.recency[search->reading], search->keys);
+        const int order = compare_to_latest(repeats, search, &entry);
+
         if ((entry.has & search->has) != search->has || order < 0)
             continue;
         search->tie = order == 0;
@@ -451,8 +467,8 @@ static enum status find_winner(struct repeats *repeats, const struct group *grou
                                .keys = group->known[reading] & RECENCY_TIMESTAMP };
     struct search current = { .reading = reading,
                               .keys = group->known[reading] | 1u << RECENCY_EXPIRES,
-                              .has = group->has & MERGED ? RUNNING | (group->has & PAID_UP)
-                                                         : CURRENT };
+                              .has = group->has & MERGED ? RUNNING : CURRENT,
+                              .as_merge = group->has & MERGED };
     enum status status;
 
     *out = (struct search){ .reading = reading, .keys = group->known[reading] };
@@ -492,8 +508,30 @@ static enum status merge_consent(struct repeats *repeats, const struct group *gr
     return OK;
 }
 
-/* Load the winner.  The row of a merged record only adds its term to the kept member's row.  As
- * in a merge, its status and class apply only if it replaces a membership that is over. */
+/* Check whether a merged record's row, which has won, also decides the status and the class.
+ * `own` is the kept member's latest row.  The exceptions to the merge rule come first. */
+static bool replaces_term(const struct repeats *repeats, const struct group *group,
+                          const struct entry *own, const struct entry *winner, bool is_later)
+{
+    const bool is_running = winner->has & RUNNING;
+
+    /* A death or a date of leaving may end a running term. */
+    if (group->any_ends)
+        return is_later;
+    /* A life membership brings its class. */
+    if (is_later && winner->term.expires == DATE_MAX)
+        return true;
+    /* An application gives way like a term that is over, and so does a row with only a year. */
+    if (!(own->has & RUNNING))
+        return is_later || is_running;
+    /* A cancellation that was recorded later ends a grace period. */
+    if (is_later && !is_running)
+        return own->term.expires != MEMBERSHIP_NO_DATE &&
+               own->term.expires < repeats->dates.today;
+    return merge_rule_is_replaced(own->term, winner->term, repeats->dates);
+}
+
+/* Load the winner.  A merged record's row only adds its term to the kept member's row. */
 static enum status load_winner(struct repeats *repeats, const struct group *group,
                                const struct search *winner)
 {
@@ -512,11 +550,7 @@ static enum status load_winner(struct repeats *repeats, const struct group *grou
     repeats->one.row.line = winner->latest.line;
     const bool is_later = recency_compare(&winner->latest.recency[own.reading],
                                           &own.latest.recency[own.reading], own.keys) > 0;
-    const bool renews =
-        (winner->latest.has & ~own.latest.has & (RUNNING | PAID_UP)) && !group->any_ends;
-    const bool for_life = winner->latest.recency->key[RECENCY_EXPIRES] == DATE_MAX;
-    const bool replaces =
-        renews || (is_later && (for_life || !(own.latest.has & PAID_UP) || group->any_ends));
+    const bool replaces = replaces_term(repeats, group, &own.latest, &winner->latest, is_later);
     const size_t taken = replaces ? COUNT_OF(term) : is_later ? 1 : 0;
 
     for (size_t i = 0; i < taken && status == OK; i++)
@@ -551,7 +585,8 @@ static enum status merge(struct repeats *repeats, const struct group *group,
                                  .keys = winner->keys,
                                  .has = i == 0 ? UNMERGED : MERGED };
 
-        if ((status = find_latest(repeats, group, &record)) == OK && record.latest.suspended)
+        if ((status = find_latest(repeats, group, &record)) == OK &&
+            record.latest.term.status == MEMBER_SUSPENDED)
             row_store_set(merged, repeats->import->columns.status, slice_of_text("suspended"));
     }
     if (status != OK)

@@ -82,3 +82,20 @@ enum member_status statuses_find(const struct statuses *statuses, struct status_
     }
     return MEMBER_NONE;
 }
+
+struct merge_dates statuses_dates(const struct statuses *statuses)
+{
+    struct merge_dates dates = { .today = INT32_MAX, .ended_before = INT32_MIN };
+
+    for (size_t i = 0; i < statuses->count; i++) {
+        const struct status_case *known = &statuses->cases[i];
+
+        if (known->row.given != MEMBER_NONE || !known->row.date_changed)
+            continue;
+        if (known->row.was == MEMBER_LAPSED) /* these dates renew a member */
+            dates.today = known->from;
+        if (known->row.was == MEMBER_ACTIVE) /* these dates lapse one */
+            dates.ended_before = known->until + 1;
+    }
+    return dates;
+}

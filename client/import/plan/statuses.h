@@ -7,7 +7,7 @@
 #ifndef CHAPTERCTL_STATUSES_H
 #define CHAPTERCTL_STATUSES_H
 
-#include "proto/record.h"
+#include "proto/members/merge_rule.h"
 
 #define STATUSES_CASES_MAX 256
 
@@ -37,5 +37,7 @@ void statuses_for_older_daemon(int32_t today, struct statuses *out_statuses);
 /* Return the status that the expiry date brings about, or NONE if the date has no effect. */
 enum member_status statuses_find(const struct statuses *statuses, struct status_row row,
                                  int32_t expires);
+/* Return the dates by which the daemon judges a term, as its cases show them. */
+struct merge_dates statuses_dates(const struct statuses *statuses);
 
 #endif

@@ -241,7 +241,7 @@ static struct refusal refusal_of(const struct renewal *renewal, int32_t until,
         return REFUSAL("renews-at-hq");
     }
     if (renewal->for_life ||
-        (membership_is_endless(renewal->status, renewal->expires) && !renewal->may_end)) {
+        (life_is_endless(renewal->status, renewal->expires) && !renewal->may_end)) {
         (void)snprintf(out_error, CONTROL_TEXT_SIZE,
                        "the membership %s, so a renewal would shorten it. To give it an end, "
                        "use chapterctl members edit ID expires=DATE",
