@@ -2,7 +2,8 @@
 /* policy.h - Say what a change to a member may do, depending on where it comes from.
  *
  * A caller of the gate only names the source.  Each of the gate's rules reads its column of the
- * table in policy.c.  tests/golden/policy_test.sh compares that table with ARCHITECTURE.md. */
+ * table in policy.c.  own/write.h lists the rules that also test the source itself.
+ * tests/golden/policy_test.sh compares the table with ARCHITECTURE.md. */
 #ifndef CHAPTERD_GATE_POLICY_H
 #define CHAPTERD_GATE_POLICY_H
 

@@ -18,27 +18,86 @@ struct write_usage {
     uint64_t bytes[TIERS_PUBLISHED];
 };
 
-/* Where a change to a member comes from.  gate/policy.c says what each source may do. */
+/* Where a change to a member comes from.  The table in gate/policy.c says what each source may
+ * do.  Some rules also test the source itself.  Those exceptions are listed here, with their
+ * files, which are in gate/ unless a folder is named. */
 enum write_source {
-    FROM_HAND,       /* a command, the web UI, a join form, POST or PATCH */
-    FROM_RESENT,     /* the same, with the whole member as it was read */
-    FROM_RENEWAL,    /* members renew */
-    FROM_PUT,        /* another program's record, sent under its member number */
-    FROM_PUT_RESENT, /* the same, with the whole member as it was read */
-    FROM_LIST,       /* a row of an import */
-    FROM_EXPORT,     /* such a row that somebody has changed in an export */
-    FROM_SCREENING,  /* part of such a row, only to look it up among former members */
-    FROM_MIRROR,     /* a row of a list that is the authority on the members */
-    FROM_REVIEW,     /* the answer to a row that waited for a review */
-    FROM_HQ,         /* the details of a person who has joined at HQ */
-    FROM_LINK,       /* the upkeep of a link between HQ's record and a chapter's */
-    FROM_UPKEEP,     /* a lapse, new tiers, or the loss of a number to another member */
-    FROM_UNDO,       /* an undo, or the restore of a removed member */
-    FROM_MERGE,      /* a merge of two records */
-    FROM_TRANSFER,   /* an arrival or a departure, also in a dissolution */
-    FROM_REFILL,     /* a member or fields that a transfer or a restore has lost */
-    FROM_ERASURE,    /* a removal that leaves no history */
-    FROM_RECOVERY,   /* a row that is signed again in a new epoch */
+    /* A command, the web UI, a join form, POST or PATCH.
+     * - A given status answers an application (layered.c).
+     * - At HQ, it can decide an applicant's kind or class (member_class.c). */
+    FROM_HAND,
+    /* The same, with the whole member as it was read.
+     * - A given status answers an application (layered.c).
+     * - Repeated values of HQ's layer are not entered (layered.c), nor is the repeated alias
+     *   of a mirror's mark (mirror_mark.c). */
+    FROM_RESENT,
+    /* The command `members renew`.
+     * - It is refused, or gets a warning, if the member must renew at HQ (layered.c). */
+    FROM_RENEWAL,
+    /* Another program's record, sent under its member number.
+     * - At HQ, it can decide a new applicant's kind or class (member_class.c). */
+    FROM_PUT,
+    /* The same, with the whole member as it was read.
+     * - Repeated values are ignored as for FROM_RESENT (layered.c, mirror_mark.c). */
+    FROM_PUT_RESENT,
+    /* A row of an import.
+     * - A new member is not noted as coming from outside a list (origin.c).
+     * - A new former member needs no note of the end (ended.c).
+     * - At HQ, it can decide a new applicant's kind or class (member_class.c). */
+    FROM_LIST,
+    /* Such a row that somebody has changed in an export. */
+    FROM_EXPORT,
+    /* Part of such a row, only to look it up among former members.
+     * - No other rule runs, and nothing is stored (gate.c).
+     * - The given fields are compared as those of a new member (returns.c). */
+    FROM_SCREENING,
+    /* A row of a list that is the authority on the members.
+     * - A new member may bring the hidden fields of a link (gate.c).
+     * - A new member is not noted as coming from outside a list (origin.c).
+     * - At HQ, it can decide a new applicant's kind or class (member_class.c). */
+    FROM_MIRROR,
+    /* The answer to a row that waited for a review.
+     * - It keeps the values that a recovery brought back (local_facts.c).
+     * - A new member is not noted as coming from outside a list (origin.c). */
+    FROM_REVIEW,
+    /* The details of a person who has joined at HQ. */
+    FROM_HQ,
+    /* The upkeep of a link between HQ's record and a chapter's. */
+    FROM_LINK,
+    /* A lapse, new tiers, or the loss of a number to another member.
+     * - A linked member's end date still counts as the one that HQ's record left
+     *   (layered.c). */
+    FROM_UPKEEP,
+    /* An undo, or the restore of a removed member.
+     * - A former member gets the earlier note of the end back (ended.c).
+     * - A restored member keeps the note of where they came from (origin.c). */
+    FROM_UNDO,
+    /* A merge of two records.
+     * - A linked member lapses at once by the merged end date (layered.c).
+     * - HQ is asked for its layer again, even if the link is the same (linked.c).
+     * - At HQ, a later application ends a chapter's answer "removed" (applying.c).
+     * - The end date never counts as that of the same term (ended.c).
+     * - A field with the old name of a mirror's mark is never taken for its alias
+     *   (mirror_mark.c). */
+    FROM_MERGE,
+    /* An arrival or a departure, also in a dissolution.
+     * - A linked member keeps the offered end date if this chapter charges them (layered.c). */
+    FROM_TRANSFER,
+    /* A member or fields that a transfer or a restore has lost.
+     * - Its fields do not count as edited since the restore (uncertain.c).
+     * - It need not wait for a count, and the history names the recovery
+     *   (applications/link_write.c). */
+    FROM_REFILL,
+    /* A removal that leaves no history (own/write.c).
+     * - The id is not compared with erased or moved people (returns.c).
+     * - The notes of the end and of where the member came from are deleted (ended.c,
+     *   origin.c).
+     * - The notes of moves are left as they are (movers.c). */
+    FROM_ERASURE,
+    /* A row that is signed again in a new epoch.
+     * - A new member is not noted as coming from outside a list (origin.c).
+     * - It sets `recovered`, so the rules for fields do not run again (gate.c). */
+    FROM_RECOVERY,
     WRITE_SOURCES
 };
 
