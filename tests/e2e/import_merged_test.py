@@ -8,7 +8,7 @@ import time
 from federation import Federation, main
 from support import equal, write
 
-SOON, LATE = "2090-12-31", "2099-12-31"
+PAST, SOON, LATE = "2020-12-31", "2090-12-31", "2099-12-31"
 IN_GRACE = time.strftime("%Y-%m-%d", time.gmtime(time.time() - 10 * 86400))
 PEOPLE = "M1,Ann Abel,ann@example.org", "M2,Ann Roy,roy@example.org"
 
@@ -56,6 +56,13 @@ def test_a_later_cancellation_ends_a_grace_period():
                    "left,,2026-01-20")[0], "left")
 
 
+def test_a_former_life_membership_does_not_remove_the_end_date():
+    equal(imported("status,expires", f"active,{PAST}", "lapsed,Lifetime"),
+          ("lapsed", "senior", PAST))
+    equal(imported("status,expires,Timestamp", f"active,{SOON},2025-01-20",
+                   "left,Lifetime,2026-01-20"), ("active", "senior", SOON))
+
+
 def test_a_death_ends_a_running_term():
     equal(imported("expires,Deceased", f"{SOON},no", f"{LATE},yes")[0], "left")
 
@@ -64,4 +71,6 @@ if __name__ == "__main__":
     main(test_a_running_term_keeps_its_class_unless_the_other_is_for_life,
          test_an_application_gives_way_to_a_running_term,
          test_a_cancelled_term_does_not_end_a_running_one,
-         test_a_later_cancellation_ends_a_grace_period, test_a_death_ends_a_running_term)
+         test_a_later_cancellation_ends_a_grace_period,
+         test_a_former_life_membership_does_not_remove_the_end_date,
+         test_a_death_ends_a_running_term)

@@ -531,9 +531,11 @@ static bool replaces_term(const struct repeats *repeats, const struct group *gro
     return merge_rule_is_replaced(own->term, winner->term, repeats->dates);
 }
 
-/* Load the winner.  A merged record's row only adds its term to the kept member's row. */
+/* Load the winner.  A merged record's row only adds its term to the kept member's row.  If it
+ * adds nothing, the kept member's row becomes the winner, because the plan also reads the
+ * winner's line of the file, for example for a word for life. */
 static enum status load_winner(struct repeats *repeats, const struct group *group,
-                               const struct search *winner)
+                               struct search *winner)
 {
     const struct import_columns *columns = &repeats->import->columns;
     const size_t term[] = { columns->expires, columns->status,
@@ -547,12 +549,15 @@ static enum status load_winner(struct repeats *repeats, const struct group *grou
                    : status;
     if ((status = row_store_get(&repeats->rows, own.latest.offset, &repeats->one)) == OK)
         status = row_store_get(&repeats->rows, winner->latest.offset, &repeats->other);
-    repeats->one.row.line = winner->latest.line;
     const bool is_later = recency_compare(&winner->latest.recency[own.reading],
                                           &own.latest.recency[own.reading], own.keys) > 0;
     const bool replaces = replaces_term(repeats, group, &own.latest, &winner->latest, is_later);
-    const size_t taken = replaces ? COUNT_OF(term) : is_later ? 1 : 0;
+    const bool extends = is_later && winner->latest.term.expires != MEMBERSHIP_NO_DATE;
+    const size_t taken = replaces ? COUNT_OF(term) : extends ? 1 : 0;
 
+    if (taken == 0)
+        winner->latest = own.latest;
+    repeats->one.row.line = winner->latest.line;
     for (size_t i = 0; i < taken && status == OK; i++)
         row_store_set(&repeats->one, term[i], columns_cell(&repeats->other.row, term[i]));
     return status;
@@ -560,7 +565,7 @@ static enum status load_winner(struct repeats *repeats, const struct group *grou
 
 /* Build the row that stands for the person in repeats->one. */
 static enum status merge(struct repeats *repeats, const struct group *group,
-                         const struct search *winner)
+                         struct search *winner)
 {
     const size_t joined = repeats->import->columns.joined;
     struct stored_row *merged = &repeats->one;
