@@ -80,7 +80,11 @@ bool vector_match(struct node *node, const struct link *link)
 {
     if (memcmp(link->vector, vector_of(node)->hash, HASH_SIZE) != 0)
         return false;
+    const struct feed_mark *hq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
+
     node->vector->has_matched = true;
+    node->vector->matched_epoch = hq->epoch;
+    node->vector->matched_seq = hq->seq;
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const struct feed_mark *mark = feeds_mark(node, i, TIER_FEDERATION);
 

@@ -13,6 +13,7 @@ struct node;
 
 struct vector {
     bool has_matched; /* it has equaled a peer's at some time since startup */
+    uint64_t matched_epoch, matched_seq; /* the position of HQ's feed when it last did */
     size_t count;
     struct wire_hello_entry entries[ORIGINS_MAX]; /* sorted by origin, without heartbeats */
     uint32_t feeds[ORIGINS_MAX];                  /* the feed of each entry */

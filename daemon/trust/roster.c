@@ -83,6 +83,17 @@ static enum status roster_push(struct node *node, const struct roster_entry *ent
     return OK;
 }
 
+static void note_naming(struct node *node, struct node_feed *feed, const struct feed_term *term)
+{
+    const struct feed_mark *hq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
+
+    if (feed->named_ms == 0)
+        feed->named_at = (struct replica_claim){ hq->epoch, hq->seq };
+    if (feed->named_ms == 0 || feed->replica.until.epoch != term->until_epoch ||
+        feed->replica.until.seq != term->until_seq)
+        feed->named_ms = turn_now(node);
+}
+
 /* Apply a roster entry to its feed. */
 static void put_in_force(struct node *node, const struct roster_entry *entry)
 {
@@ -94,6 +105,7 @@ static void put_in_force(struct node *node, const struct roster_entry *entry)
     if (index == NO_PEER)
         return;
     roster_term_of(node, entry->code, &term);
+    note_naming(node, node->feeds->list[index], &term);
     node->feeds->list[index]->replica.fetchable =
         entry->state == CHAPTER_ENROLLED || entry->until_seq != 0;
     replica_set_end(&node->feeds->replica, index, &term);

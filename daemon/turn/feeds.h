@@ -54,6 +54,10 @@ struct node_feed {
     int64_t contact_ms;       /* the last contact, by the monotonic clock */
     uint64_t contact_s;       /* the same moment, by the wall clock */
     uint64_t contact_stored;  /* see META_CONTACT */
+    /* The position of HQ's feed when this daemon first found the chapter in the roster. */
+    struct replica_claim named_at;
+    int64_t
+        named_ms; /* when that was, or when the roster last moved the feed's end; 0: never */
 };
 
 #define NO_PEER UINT32_MAX

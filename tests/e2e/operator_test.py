@@ -101,5 +101,37 @@ def test_who_is_away_and_what_hq_lacks():
                       "in the text, too")
 
 
+def test_wait_for_feeds_that_the_roster_names():
+    with Dated(begins=None) as f:
+        def come_and_go(code, without=()):
+            node = f.join(code, listen=False)
+            node.add(name="Ann")
+            f.hq_has_all(without=without)
+            node.stop()
+
+        def has_after_wait(node, code):
+            check(node.ask("wait", timeout_ms=20000)["in_step"], "wait has given up")
+            check(len(node.ask("members.list", chapter=code)["members"]) == 1, code + " is missing")
+
+        come_and_go("sw")
+        f.hq.ctl("chapters", "revoke", "sw")
+        f.hurry_to(f.now() + 3)
+        ch = f.join("ch", listen=False)
+        has_after_wait(ch, "sw")
+        # A chapter has come and gone silent while ch was cut off.
+        f.hurry_to(f.now() + 40)
+        ch.process.send_signal(signal.SIGSTOP)
+        try:
+            f.hq.stop()
+            f.hq.start()
+            come_and_go("lu", without=["ch"])
+        finally:
+            ch.process.send_signal(signal.SIGCONT)
+        wait_until(lambda: "lu" in [x["chapter"] for x in ch.ask("chapters.list")["chapters"]],
+                   HEARD, "the roster", 0.01)
+        has_after_wait(ch, "lu")
+
+
 if __name__ == "__main__":
-    main(test_for_good_is_asked_for, test_own_members_lead, test_who_is_away_and_what_hq_lacks)
+    main(test_for_good_is_asked_for, test_own_members_lead, test_who_is_away_and_what_hq_lacks,
+         test_wait_for_feeds_that_the_roster_names)

@@ -3,6 +3,7 @@
  * it did not wait for.  Real processes: tests/e2e. */
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/server.h"
+#include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "proto/base/text_add.h"
 #include "tests/store/known_fixture.h"
@@ -102,6 +103,45 @@ static void test_who_is_silent_holds_nobody_up(void **state)
     assert_answer(hq, id, true, "fr ");
 }
 
+static void test_a_peer_has_the_changes_of_a_silent_chapter(void **state)
+{
+    struct hq *hq = *state;
+    struct node_feed *fr = both_well(hq);
+    struct replica_claim *claim =
+        &peer_of(hq, "lu", true)->claim[feeds_find(hq->node, "fr")][TIER_FEDERATION];
+    uint64_t id;
+
+    monotonic_ms = fr->replica.beat_at_ms + BEAT_QUIET_MS;
+    feed_of(hq, "lu")->replica.beat_at_ms = monotonic_ms;
+    fr->replica.tier[TIER_FEDERATION].target = *claim = (struct replica_claim){ 1, 9 };
+    fr->replica.tier[TIER_FEDERATION].retry_at_ms = monotonic_ms + 10000;
+    id = ask_wait(hq, 0);
+    assert_waits(hq, id);
+    *claim = (struct replica_claim){ 1, 5 };
+    monotonic_ms += 1000;
+    assert_answer(hq, id, true, "fr ");
+}
+
+static void test_an_end_that_nobody_has_holds_nobody_up(void **state)
+{
+    struct hq *hq = *state;
+    struct node_feed *fr = both_well(hq);
+    struct roster_entry entry = roster_find(hq->node, "fr")->entry;
+    uint64_t id;
+
+    entry.state = CHAPTER_REVOKED;
+    entry.until_epoch = 1;
+    entry.until_seq = 5;
+    roster_amend(hq->node, &entry);
+    assert_answer(hq, ask_wait(hq, 0), true, "");
+    fr->replica.feed.tier[TIER_FEDERATION].seq = 4;
+    id = ask_wait(hq, 0);
+    assert_waits(hq, id);
+    monotonic_ms += BEAT_QUIET_MS;
+    feed_of(hq, "lu")->replica.beat_at_ms = monotonic_ms;
+    assert_answer(hq, id, true, "fr ");
+}
+
 static void test_silence_counts_from_the_start(void **state)
 {
     struct hq *hq = *state;
@@ -136,6 +176,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_as_counts_says),
         TEST(test_who_is_silent_holds_nobody_up),
+        TEST(test_a_peer_has_the_changes_of_a_silent_chapter),
+        TEST(test_an_end_that_nobody_has_holds_nobody_up),
         TEST(test_silence_counts_from_the_start),
         TEST(test_alone_is_not_in_step),
     };

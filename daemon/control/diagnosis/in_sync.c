@@ -8,6 +8,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -115,9 +116,21 @@ bool in_sync_is(const struct node *node, const struct node_feed *feed, uint64_t 
 
 bool in_sync_is_unasked(const struct node *node, const struct node_feed *feed)
 {
-    return !node->self->is_hq && !node->vector->has_matched && !feed->replica.own &&
+    const struct vector *vector = node->vector;
+    const bool has_compared =
+        vector->has_matched && feed_compare(vector->matched_epoch, vector->matched_seq,
+                                            feed->named_at.epoch, feed->named_at.seq) >= 0;
+
+    return !node->self->is_hq && !has_compared && !feed->replica.own &&
            feed->replica.fetchable && !feed->replica.ended &&
            feed->replica.feed.tier[TIER_FEDERATION].seq == 0;
+}
+
+bool in_sync_is_catching_up(const struct node *node, const struct node_feed *feed, uint64_t lag)
+{
+    return !in_sync_is(node, feed, lag) ||
+           (in_sync_is_unasked(node, feed) && links_any_up(node)) ||
+           (lag == 0 && !feed->replica.ended && in_sync_state(node, feed) == STATE_BEHIND);
 }
 
 /* A peer's claim proves nothing, so it counts only while this node has nothing at all. */

@@ -36,8 +36,12 @@ int64_t in_sync_heard_ms(const struct node *node, const struct node_feed *feed);
  * histories (the feed is frozen). */
 bool in_sync_is(const struct node *node, const struct node_feed *feed, uint64_t lag);
 /* Return whether this node has nothing of the feed, and has yet to learn that its peers have
- * nothing either.  That is the case just after the roster has arrived. */
+ * nothing either.  That is the case just after the roster has named the chapter. */
 bool in_sync_is_unasked(const struct node *node, const struct node_feed *feed);
+/* Return whether this node lacks more than `lag` changes of the feed, or may lack all of them.
+ * "status" and "wait" both go by this rule. */
+bool in_sync_is_catching_up(const struct node *node, const struct node_feed *feed,
+                            uint64_t lag);
 /* Return whether counts and lists are known to lack changes of the feed with that index, or of
  * any feed if it is NO_PEER.  That includes the time before HQ's roster has arrived. */
 bool in_sync_is_incomplete(const struct node *node, uint32_t only);

@@ -55,15 +55,9 @@ static const char *node_state(const struct node *node)
         return "quarantined";
     if (node->signing->recovering)
         return "recovering";
-    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
-        const struct node_feed *feed = node->feeds->list[i];
-
-        if (!in_sync_is(node, feed, 0) ||
-            (in_sync_is_unasked(node, feed) && links_any_up(node)) ||
-            (feed->replica.fetchable && !feed->replica.own && !feed->replica.ended &&
-             in_sync_state(node, feed) == STATE_BEHIND))
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (in_sync_is_catching_up(node, node->feeds->list[i], 0))
             return "catching-up";
-    }
     return in_sync_met_anybody(node) && links_any_up(node) ? "ok" : "alone";
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* wait.c - Handle "wait": reply once this node is in sync with every chapter that is online. */
 #include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/cause.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/request.h"
@@ -23,8 +24,8 @@ struct outlook {
     int64_t next_ms; /* when a timeout could next change the result */
 };
 
-/* Ignore the feeds of chapters that are revoked or not in the roster. */
-static bool counts_here(const struct node *node, const struct node_feed *feed)
+/* No heartbeat comes from a chapter that is revoked or not in the roster. */
+static bool sends_beats(const struct node *node, const struct node_feed *feed)
 {
     const struct roster_node *place = roster_find(node, feed->replica.feed.origin);
 
@@ -42,11 +43,17 @@ static bool is_reached(const struct node *node, const struct node_feed *feed, ui
            (state == STATE_CURRENT || (lag != 0 && state == STATE_BEHIND));
 }
 
-/* A peer can deliver the changes of a chapter that is silent itself. */
-static bool is_on_its_way(const struct node *node, uint32_t index)
+/* A peer can deliver the changes of a chapter that is silent itself.  After the roster has
+ * named a feed or its end, the peers need time to say what they have. */
+static bool may_arrive(const struct node *node, uint32_t index)
 {
-    return node->feeds->list[index]->replica.pull[TIER_FEDERATION].active ||
-           fetch_progress_is_arriving(node, index);
+    const struct node_feed *feed = node->feeds->list[index];
+
+    return feed->replica.pull[TIER_FEDERATION].active ||
+           fetch_progress_is_arriving(node, index) ||
+           (replica_lacks(&feed->replica, TIER_FEDERATION) &&
+            cause_who_has_more(node, index) != NULL) ||
+           (links_any_up(node) && turn_now(node) < feed->named_ms + BEAT_QUIET_MS);
 }
 
 static void look(const struct request *request, uint32_t only, struct outlook *out)
@@ -63,12 +70,17 @@ static void look(const struct request *request, uint32_t only, struct outlook *o
         const struct node_feed *feed = node->feeds->list[order[i]];
         const int64_t silent_ms = in_sync_heard_ms(node, feed) + BEAT_QUIET_MS;
 
-        if ((only != NO_PEER && only != order[i]) || !counts_here(node, feed))
+        if (only != NO_PEER && only != order[i])
             continue;
-        if (is_on_its_way(node, order[i]) && !in_sync_is(node, feed, lag)) {
+        const bool lacks = in_sync_is_catching_up(node, feed, lag);
+
+        if (lacks && may_arrive(node, order[i])) {
             out->in_sync = false;
             if (turn_now(node) + LOOK_AGAIN_MS < out->next_ms)
                 out->next_ms = turn_now(node) + LOOK_AGAIN_MS;
+        } else if (!sends_beats(node, feed)) {
+            if (lacks)
+                out->away[out->away_count++] = order[i];
         } else if (!feed->replica.own && turn_now(node) >= silent_ms) {
             out->away[out->away_count++] = order[i];
         } else if (!is_reached(node, feed, lag)) {
