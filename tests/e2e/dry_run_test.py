@@ -217,5 +217,18 @@ def test_rejects_under_sudo():
         check((state.st_uid, state.st_gid, state.st_mode & 0o777) == (1234, 2345, 0o600), state)
 
 
+def test_a_refused_row_is_listed_once():
+    with Federation() as f:
+        member = f.hq.add(name="Paul Martin", email="paul@example.org")["id"]
+        f.hq.ctl("members", "erase", member, check=False)
+        path = write(f, "m.csv", "name,email\nAnn,ann@example.org\nPaul Martin,paul@example.org\n")
+        for options in ([], ["--apply"]):
+            out = f.hq.ctl("import", path, *options, check=False)[1]
+            rows = [line.split(":")[0].split() for line in out.splitlines()
+                    if line.startswith(("add ", "refused "))]
+            check(rows == [["add", "line", "2"], ["refused", "line", "3"]], out)
+
+
 if __name__ == "__main__":
-    main(test_random_lists, test_limits_across_requests, test_who_is_told, test_rejects_under_sudo)
+    main(test_random_lists, test_limits_across_requests, test_who_is_told, test_rejects_under_sudo,
+         test_a_refused_row_is_listed_once)

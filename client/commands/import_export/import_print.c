@@ -151,18 +151,41 @@ static void print_with_notices(struct import *import, const json_t *object)
 
 /* --- rows --------------------------------------------------------------------------------- */
 
-/* A dry run holds its rows back until it has printed the outcome. */
-#define SHOW(import, ...)                                                                      \
-    ((import)->apply ? print_line(__VA_ARGS__)                                                 \
-                     : notices_add(&(import)->held, 0, NULL, "", __VA_ARGS__))
+/* Rows are held back until the daemon has answered, because it may refuse a planned change. */
+#define HOLD(import, row, kind, ...)                                                           \
+    notices_add(&(import)->held, (row)->line, NULL, kind, __VA_ARGS__)
+#define HELD_ROW "row"
+#define HELD_DETAIL "detail"   /* a further line of that row */
+#define HELD_REFUSAL "refusal" /* its text is empty if it is not shown */
+
+/* Return one bit for each line up to the last refused one, or NULL if memory runs out. */
+static uint8_t *find_refused(const struct import_print *print, struct import *import)
+{
+    uint8_t *refused = calloc(print->last_refused / 8 + 1, 1);
+    struct notice held;
+    uint64_t offset = 0;
+
+    while (refused != NULL && notices_next(&import->held, &offset, &held) == OK)
+        if (strcmp(held.code, HELD_REFUSAL) == 0)
+            refused[held.line / 8] |= (uint8_t)(1u << held.line % 8);
+    return refused;
+}
 
 static void print_held(void *context, struct import *import)
 {
-    struct notice line;
+    struct import_print *print = context;
+    uint8_t *refused = print->refusals_shown == 0 ? NULL : find_refused(print, import);
+    struct notice held;
 
-    (void)context;
-    for (uint64_t offset = 0; notices_next(&import->held, &offset, &line) == OK;)
-        print_wrapped("", line.text);
+    for (uint64_t offset = 0; notices_next(&import->held, &offset, &held) == OK;) {
+        if (refused != NULL && held.line <= print->last_refused &&
+            (refused[held.line / 8] >> held.line % 8 & 1) != 0 &&
+            strcmp(held.code, HELD_REFUSAL) != 0)
+            print->withdrawn += strcmp(held.code, HELD_ROW) == 0;
+        else if (held.text[0] != '\0')
+            print_wrapped("", held.text);
+    }
+    free(refused);
 }
 
 /* Puts quotes around a text, and cuts it if it is too long for a line of output. */
@@ -186,7 +209,7 @@ static const char *shorten(struct slice text, char *out, size_t out_size)
     return out;
 }
 
-static void show_changes(struct import *import, bool layered)
+static void show_changes(struct import *import, const struct csv_row *row, bool layered)
 {
     char old[VALUE_SHOWN + 8];
     char text[VALUE_SHOWN + 8];
@@ -198,8 +221,8 @@ static void show_changes(struct import *import, bool layered)
             layered && (slice_equal(change->old, change->text) ||
                         !slice_equal(change->text, layers_get(&import->after, field).shown));
 
-        SHOW(import, "           %s: %s -> %s%s", field, shorten(change->old, old, sizeof old),
-             shorten(change->text, text, sizeof text),
+        HOLD(import, row, HELD_DETAIL, "           %s: %s -> %s%s", field,
+             shorten(change->old, old, sizeof old), shorten(change->text, text, sizeof text),
              is_covered ? _(" (HQ's record decides what is shown)") : "");
     }
 }
@@ -219,10 +242,9 @@ static void print_row(void *context, struct import *import, const struct csv_row
         return;
     if (print->shown[action]++ >= SHOWN_MAX && !print->verbose)
         return;
-    progress_hide(&import->progress);
     if (action == PLAN_REJECT) {
-        SHOW(import, "%-8s %s: %s", _(words[action]), place_of(import, row->line, place),
-             import->plan.reason);
+        HOLD(import, row, HELD_ROW, "%-8s %s: %s", _(words[action]),
+             place_of(import, row->line, place), import->plan.reason);
         return;
     }
     if (member != NULL)
@@ -232,10 +254,11 @@ static void print_row(void *context, struct import *import, const struct csv_row
     /* The name is shown as it will be stored. */
     json_auto_t *unnamed = row_place_add(import, row->line, json_pack("{s:s}", "name", ""));
 
-    SHOW(import, "%-8s %s: %s%s%s", _(words[action]), import_hint_place(unnamed, place),
-         shorten(name, shown, sizeof shown), member == NULL ? "" : "  ", id);
+    HOLD(import, row, HELD_ROW, "%-8s %s: %s%s%s", _(words[action]),
+         import_hint_place(unnamed, place), shorten(name, shown, sizeof shown),
+         member == NULL ? "" : "  ", id);
     if (action == PLAN_CHANGE)
-        show_changes(import, member != NULL && member->layered);
+        show_changes(import, row, member != NULL && member->layered);
 }
 
 static void print_refusal(void *context, struct import *import, const struct csv_row *row,
@@ -245,11 +268,15 @@ static void print_refusal(void *context, struct import *import, const struct csv
     char place[IMPORT_HINT_SIZE];
     char hint[IMPORT_HINT_SIZE];
 
-    if (!for_people(print) || (print->refusals_shown++ >= SHOWN_MAX && !print->verbose))
+    if (!for_people(print))
         return;
-    progress_hide(&import->progress);
-    SHOW(import, "%-8s %s: %s%s", _("refused"), place_of(import, row->line, place), reason,
-         import_hint(print->options, cause, hint));
+    print->last_refused = MAX(print->last_refused, row->line);
+    if (print->refusals_shown++ >= SHOWN_MAX && !print->verbose) {
+        HOLD(import, row, HELD_REFUSAL, "%s", "");
+        return;
+    }
+    HOLD(import, row, HELD_REFUSAL, "%-8s %s: %s%s", _("refused"),
+         place_of(import, row->line, place), reason, import_hint(print->options, cause, hint));
 }
 
 static void print_kept(const struct import_print *print, struct import *import)
@@ -358,6 +385,8 @@ static void print_hidden_rows(const struct import_print *print)
             hidden += print->shown[i] - SHOWN_MAX;
     if (!print->verbose && print->refusals_shown > SHOWN_MAX)
         hidden += print->refusals_shown - SHOWN_MAX;
+    /* A refused row whose plan was hidden must not count as that too. */
+    hidden -= MIN(hidden, print->refusals_shown - print->withdrawn);
     if (hidden > 0)
         print_line(ngettext("... and %" PRIu64 " more row. Add -v to show all",
                             "... and %" PRIu64 " more rows. Add -v to show all", hidden),

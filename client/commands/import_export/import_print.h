@@ -19,7 +19,9 @@ struct import_print {
     bool of_source; /* the command has no --apply to suggest */
     uint64_t shown[PLAN_REJECT + 1];
     uint64_t refusals_shown;
-    uint64_t noticed; /* the offset of the next notice */
+    uint64_t last_refused; /* the highest line that the daemon has refused */
+    uint64_t withdrawn;    /* planned rows that were left out for that reason */
+    uint64_t noticed;      /* the offset of the next notice */
     struct print_code {
         char code[32];
         uint64_t count;
