@@ -57,6 +57,7 @@ enum membership_warning {
     WARNING_RECOVERED_KEPT,  /* such a row did not replace what a recovery brought back */
     WARNING_END_FILLED,      /* a member without an end date has got the year's */
     WARNING_LIFE_KEPT,       /* another record's end date did not end a life membership */
+    WARNING_STILL_LEFT,      /* a member who is kept after HQ's erasure is not counted */
     WARNING_COUNT
 };
 

@@ -83,7 +83,11 @@ def check_review_and_erasure(hq, fr):
     member = own(fr)["Own"]["id"]
     alarm = until(lambda: told(fr, "erased-at-hq"), "the alarm")
     equal(alarm["values"], {"count": 1, "member": member})
-    equal(fr.ctl("members", "edit", member, "hq_erased=")[2], "")
+    check("status=active" in alarm["text"], alarm)
+    equal(fr.ctl("members", "edit", member, "hq_erased=")[2],
+          "chapterctl: warning: the record is kept, but its status is left, so the person is not "
+          "counted. If they are still a member, set status=active.\n")
+    equal(fr.ctl("members", "edit", member, "city=Pau")[2], "")
     until(lambda: not told(fr, "erased-at-hq"), "the alarm ends")
 
 

@@ -201,7 +201,9 @@ def test_apply_and_approve():
             alarm = until(lambda: told(fr, "erased-at-hq"), "the alarm")
             browser.open("member/" + alarm["values"]["member"])
             browser.sees(".notice", "Headquarters has erased this person")
+            browser.sees(".notice", "is not counted")
             browser.press("Keep the member")
+            browser.sees(".note", "is not counted")
             until(lambda: not told(fr, "erased-at-hq"), "the alarm ends")
         if lu.bin != BIN:
             confirm_held_changes(hq, lu.start())

@@ -7,6 +7,7 @@ import { answersOf, fieldValue } from "./fields.js";
 import { _, locale } from "./language.js";
 import { action, say } from "./message.js";
 import { ask, change } from "./server.js";
+import { drawConsequences, warnings } from "./written.js";
 
 const answerNames = new Map([
     ["pending", _("Waiting for an answer")], ["active", _("Approved")], ["left", _("Declined or left")],
@@ -51,14 +52,15 @@ export async function drawApplications(member, nameOf) {
 export function drawLinkNotes(member, editable, changed) {
     const text = linkTexts.get(member.hq_link === "extra" && member.status === "pending" ? "pending" : member.hq_link);
     const keep = async () => {
-        const { undo } = await change({ op: "put", id: member.id, fields: { hq_erased: null }, expect: { hq_erased: member.hq_erased } });
+        const result = await change({ op: "put", id: member.id, fields: { hq_erased: null }, expect: { hq_erased: member.hq_erased } });
 
-        say(_("The member stays in this chapter."), undo && undoButton(undo, changed));
+        say(_("The record stays in this chapter."), result.undo && undoButton(result.undo, changed), drawConsequences(result));
         changed();
     };
 
     return [Boolean(text) && el("p", { class: "detail" }, text),
             member.hq_erased && el("p", { class: "notice" },
                 _("Headquarters has erased this person. If their request covers this chapter too, use \"Erase permanently\"."), " ",
+                member.status === "left" && `${warnings["still-left"]} `,
                 editable && action(_("Keep the member"), keep))];
 }

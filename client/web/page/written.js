@@ -14,6 +14,8 @@ export const warnings = {
       + " that has not passed, or choose \"Active\"."),
     "status-kept": _("The membership is still not active, because a new date reactivates only"
       + " lapsed members. To count this member, choose \"Active\"."),
+    "still-left": _("This person has the status \"Left\" and is not counted. If they are still a member,"
+      + " click \"Edit\" and choose \"Active\"."),
     "overdue": _("The date in \"Paid until\" has passed, so the membership is due to lapse."),
     "end-gained": _("One of the two records has no end date. If this is a life member, tick \"For life\""
       + " after the merge."),

@@ -82,6 +82,9 @@ static const struct {
     [WARNING_RECOVERED_KEPT] = { "recovered-kept", "id",
                                  "the row has only filled empty fields, because the values "
                                  "that came back after the recovery may be newer." },
+    [WARNING_STILL_LEFT] = { "still-left", "status",
+                             "the record is kept, but its status is left, so the person is not "
+                             "counted. If they are still a member, set status=active." },
 };
 
 /* The warning of a single write has a result, and its count is 0. */
