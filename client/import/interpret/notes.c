@@ -16,13 +16,14 @@ void note_columns(struct import *import)
     const struct import_columns *columns = &import->columns;
     const bool is_linked_export = columns_place(columns, HQ_VERSION_FIELD) != COLUMN_NONE;
     const bool is_from_pages =
-        page_headings_language(csv_reader_header(import->reader)) != NULL;
+        page_headings_language(csv_reader_header(import->reader)) != NULL ||
+        (values_exported(import->row_values) && columns_place(columns, "seq") == COLUMN_NONE);
 
     for (size_t i = 0; i < columns->count; i++) {
         const struct import_column *column = &columns->column[i];
         const char *meant;
 
-        /* The web UI's export has a hidden "updated". */
+        /* The web UI adds "updated" to its exports, but never "seq". */
         if (column_is_daemons(column->folded) &&
             !(is_from_pages && strcmp(column->folded, "updated") == 0))
             notices_add(&import->notices, 0, column->header, "column-not-read",
