@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* former.c - Read the dates of the former members from this node's rows. */
 #include "daemon/erasure/former.h"
+#include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/records/member_scan.h"
 #include "daemon/records/restored.h"
@@ -151,19 +152,49 @@ void former_survey_begin(struct node *node, struct former_survey *survey, int32_
     survey->last = feeds_own_mark(node)->seq;
 }
 
+/* A change moves a member to the end of the feed, so the scan follows that end.  It does not
+ * follow a long series of changes, or it might never finish. */
+static enum status follow_changes(struct node *node, struct former_survey *survey)
+{
+    const enum status status = turn_check(node, batch_seal(node));
+    const uint64_t newest = feeds_own_mark(node)->seq;
+
+    if (newest > survey->last && newest - survey->last <= ROWS_PER_SLICE / 2)
+        survey->last = newest;
+    return status;
+}
+
+/* Check whether the scan has come to a later version of the member. */
+static bool is_superseded(struct node *node, const struct former_survey *survey,
+                          const struct former *former)
+{
+    struct change row;
+
+    return typed_records_get(node, node->feeds->own, RECORD_MEMBER, former->id, &row) &&
+           row.seq <= survey->last;
+}
+
 enum status former_survey_step(struct node *node, struct former_survey *survey)
 {
     enum status status;
 
+    if (survey->read == 0 && (status = follow_changes(node, survey)) != OK)
+        return status;
     if (turn_read(node) == NULL)
         return node->turn->error;
     if (survey->read == 0 && ((status = read_rows(node, survey)) != OK || survey->count == 0))
         return status;
     for (size_t left = ROWS_PER_SLICE; survey->read < survey->count; left--) {
-        status = left == 0 ? AGAIN : read_member(node, &survey->list[survey->read++]);
-        if (status != OK && status != NOT_FOUND)
+        if (left == 0)
+            return AGAIN;
+        struct former former = survey->list[survey->read++];
+
+        if ((status = read_member(node, &former)) != OK && status != NOT_FOUND)
             return status;
+        if (status == OK || !is_superseded(node, survey, &former))
+            survey->list[survey->kept++] = former;
     }
+    survey->count = survey->read = survey->kept;
     read_transfers(node, survey);
     return OK;
 }

@@ -21,14 +21,15 @@ struct former {
 
 struct former_survey {
     int32_t today;
-    uint64_t last;       /* the feed's sequence number when the survey began */
+    uint64_t last;       /* the sequence number up to which the rows are read */
     struct former *list; /* in order of sequence number */
     size_t count;
     size_t capacity;
     size_t dated;     /* the members before this index have their date of change */
     int32_t newest;   /* the latest credible date of a change so far */
     uint64_t reached; /* the last row that was read */
-    size_t read;      /* the members before this index have all their facts */
+    size_t read;      /* the members before this index have been read, */
+    size_t kept;      /* and this many of them remain at the start of the list */
 };
 
 enum former_state {

@@ -25,6 +25,7 @@ struct former_job {
     enum { PHASE_QUEUED, PHASE_SURVEYING, PHASE_ERASING } phase;
     struct former_survey survey;
     size_t next; /* the next member of the survey to judge */
+    bool missed; /* a member who was due has changed since the survey */
     uint64_t unconfirmed;
     uint64_t erased;
     uint64_t erased_before; /* before the slice, in case its turn is dropped */
@@ -52,8 +53,9 @@ static enum status erase_if_due(struct node *node, struct former_job *job,
     job->unconfirmed += state == FORMER_UNCONFIRMED;
     if (state != FORMER_DUE)
         return OK;
-    if ((status = former_refresh(node, former)) != OK ||
-        former_judge(former, rule, today).state != FORMER_DUE)
+    status = former_refresh(node, former);
+    job->missed |= status == NOT_FOUND;
+    if (status != OK || former_judge(former, rule, today).state != FORMER_DUE)
         return status == NOT_FOUND ? OK : status;
     if ((status = erase_member(node, former->id, ERASED_BY_RULE, &result)) != OK)
         return status;
@@ -72,7 +74,9 @@ static bool erase_some(struct node *node, struct former_job *job, struct former_
         if (turn_check(node, erase_if_due(node, job, rule, &job->survey.list[job->next++])) !=
             OK)
             return false;
-    ended = job->next == job->survey.count;
+    if (job->next == job->survey.count && job->missed)
+        job->phase = PHASE_QUEUED;
+    ended = job->next == job->survey.count && !job->missed;
     if (job->erased != 0)
         horizon_batch(node, ended);
     if (ended) {
@@ -102,6 +106,7 @@ static bool former_slice(struct node *node, struct job *base)
         former_survey_begin(node, &job->survey, today);
         job->phase = PHASE_SURVEYING;
         job->next = 0;
+        job->missed = false;
         job->unconfirmed = 0;
     }
     if (job->phase == PHASE_SURVEYING) {

@@ -243,6 +243,24 @@ def test_retention():
             node.ctl("members", "remove", members(node)[0]["id"])
 
 
+def test_retention_sees_a_member_who_is_just_changing():
+    """HQ's changes reach a linked member at any moment.  Here, an edit shares the turn."""
+    def with_an_edit(command, **arguments):
+        control = f.hq.control
+        control.send("members.apply", {"ops": [
+            {"op": "put", "id": member, "fields": {"name": "Anna " + command}}]})
+        asked = control.send(command, arguments)
+        return {number: result for number, _, result in
+                (control.receive(MENDED), control.receive(MENDED))}[asked]
+
+    with Dated() as f:
+        member = f.hq.add(name="Anna", status="lapsed", expires="2001-01-01")["id"]
+        listed = with_an_edit("retention.show", years=1)["members"]
+        check([row["ended"] for row in listed] == ["2001-01-01"], listed)
+        with_an_edit("retention.set", years=1)
+        wait_until(lambda: members(f.hq) == [], MENDED, "the rule erases the member")
+
+
 def undo_import(node):
     node.ctl("import", "undo", str(node.json("import", "list")[0]["import"]))
 
@@ -390,4 +408,5 @@ def test_a_full_chapter_gets_its_applicants_later():
 if __name__ == "__main__":
     main(test_transfers, test_dissolution, test_erasure_report, test_retention, test_undo,
          test_restore_and_merge, test_returns_after_a_removal_or_an_erasure,
+         test_retention_sees_a_member_who_is_just_changing,
          test_a_full_chapter_gets_its_applicants_later)
