@@ -112,6 +112,7 @@ static void test_behind(void **state)
     struct replica_peer *lu = peer_of(hq, "lu", true);
 
     feed->replica.tier[TIER_FEDERATION].proven = (struct replica_claim){ 1, 9 };
+    feed->replica.tier[TIER_FEDERATION].proven_ms = monotonic_ms;
     feed->replica.tier[TIER_FEDERATION].target = (struct replica_claim){ 1, 9 };
     feed->replica.tier[TIER_FEDERATION].behind_since_ms = monotonic_ms - 7000;
     assert_cause(hq, "fr", "behind", "behind",

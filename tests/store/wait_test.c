@@ -91,6 +91,7 @@ static void test_who_is_silent_holds_nobody_up(void **state)
     uint64_t id;
 
     fr->replica.tier[TIER_FEDERATION].proven = (struct replica_claim){ 1, 9 };
+    fr->replica.tier[TIER_FEDERATION].proven_ms = monotonic_ms;
     fr->replica.tier[TIER_FEDERATION].target = (struct replica_claim){ 1, 9 };
     assert_answer(hq, ask_wait(hq, 4), true, "");
     id = ask_wait(hq, 3);
