@@ -5,6 +5,7 @@
 #include "daemon/members/maps.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
+#include "daemon/members/imports.h"
 #include "daemon/records/list_source.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
@@ -21,6 +22,11 @@ static void name_of(struct slice kind, char out[META_NAME_SIZE])
 {
     (void)snprintf(out, META_NAME_SIZE, META_MAP "%.*s", (int)kind.size,
                    (const char *)kind.data);
+}
+
+static bool has_question(struct slice map)
+{
+    return memmem(map.data, map.size, LIST_OPEN_NOTE, strlen(LIST_OPEN_NOTE)) != NULL;
 }
 
 static enum status decode(struct slice value, uint64_t *out_time_s, struct slice *out_map)
@@ -62,8 +68,7 @@ enum status maps_list(struct store_txn *txn, struct maps_entry out_entries[MAPS_
 
         (void)snprintf(entry.kind, sizeof entry.kind, "%.*s", MAP_KIND_SIZE_MAX,
                        name + strlen(META_MAP));
-        entry.is_open =
-            memmem(value.data, value.size, LIST_OPEN_NOTE, strlen(LIST_OPEN_NOTE)) != NULL;
+        entry.is_open = has_question(value);
         for (; at > 0 && out_entries[at - 1].time_s < entry.time_s; at--)
             out_entries[at] = out_entries[at - 1];
         out_entries[at] = entry;
@@ -72,10 +77,11 @@ enum status maps_list(struct store_txn *txn, struct maps_entry out_entries[MAPS_
     return status == NOT_FOUND ? OK : status;
 }
 
+/* --- open questions ----------------------------------------------------------------------- */
+
 /* A list that has not been imported for a year is out of use, and nobody could answer. */
-bool maps_have_question(struct node *node)
+static bool any_is_open(struct store_txn *txn)
 {
-    struct store_txn *txn = turn_read(node);
     struct maps_entry entries[MAPS_MAX];
     size_t count = 0;
 
@@ -84,8 +90,103 @@ bool maps_have_question(struct node *node)
             if (entries[i].is_open &&
                 entries[i].time_s + 366ull * DATE_SECONDS > clock_wall_s())
                 return true;
-    return list_source_count(node, "questions") != 0;
+    return false;
 }
+
+bool maps_have_question(struct node *node)
+{
+    return any_is_open(turn_read(node)) || list_source_count(node, "questions") != 0;
+}
+
+/* An earlier version did not record which import left a question open.  0 stands for that. */
+enum status maps_note_import(struct node *node, uint64_t number)
+{
+    struct store_txn *txn = &node->turn->txn;
+
+    return any_is_open(txn)
+               ? OK
+               : turn_check(node, store_put_meta_uint(txn, META_QUESTION_FIRST, number));
+}
+
+static enum status note_question(struct store_txn *txn)
+{
+    uint64_t newest = 0;
+    const enum status status = store_get_meta_uint(txn, META_IMPORTS, &newest);
+
+    return status == OK ? store_put_meta_uint(txn, META_QUESTION_LAST, newest) : status;
+}
+
+/* Check whether every import that may have left a question open has been undone in full. */
+static bool questions_are_undone(struct store_txn *txn)
+{
+    uint64_t first = 0;
+    uint64_t last = 0;
+
+    if (store_get_meta_uint(txn, META_QUESTION_FIRST, &first) != OK ||
+        store_get_meta_uint(txn, META_QUESTION_LAST, &last) != OK || first == 0 || last < first)
+        return false;
+    for (uint64_t number = first; number <= last; number++) {
+        struct import import;
+        const char *state = "";
+
+        if (imports_get(txn, number, &import) != OK ||
+            imports_state(txn, &import, &state) != OK)
+            return false;
+        if (import.undoes == 0 && strcmp(state, "undone") != 0)
+            return false;
+    }
+    return true;
+}
+
+/* Store a mapping again without the line LIST_OPEN_NOTE. */
+static enum status close_question(struct store_txn *txn, const struct maps_entry *entry)
+{
+    CLEANUP(mp_writer_done) struct mp_writer lines = { 0 };
+    CLEANUP(mp_writer_done) struct mp_writer value = { 0 };
+    char name[META_NAME_SIZE];
+    struct mp_reader reader;
+    struct slice map;
+    size_t count = 0;
+    const enum status status = maps_get(txn, slice_of_text(entry->kind), &map);
+
+    if (status != OK)
+        return status;
+    mp_reader_init(&reader, map);
+    mp_writer_init_heap(&lines, MAP_SIZE_MAX);
+    for (size_t left = mp_read_array(&reader, MAP_SIZE_MAX); left > 0; left--) {
+        const struct slice line = mp_read_str(&reader, MAP_SIZE_MAX);
+
+        if (!slice_is_text(line, LIST_OPEN_NOTE)) {
+            mp_write_str(&lines, line);
+            count++;
+        }
+    }
+    if (mp_reader_finish(&reader) != OK)
+        return STORE_DAMAGED;
+    mp_writer_init_heap(&value, MAP_SIZE_MAX + 16);
+    mp_write_array(&value, 2);
+    mp_write_uint(&value, entry->time_s);
+    mp_write_array(&value, count);
+    mp_write_part(&value, &lines);
+    name_of(slice_of_text(entry->kind), name);
+    return value.status == OK ? store_put_meta(txn, name, mp_writer_bytes(&value))
+                              : value.status;
+}
+
+enum status maps_follow_undo(struct node *node)
+{
+    struct store_txn *txn = &node->turn->txn;
+    struct maps_entry entries[MAPS_MAX];
+    size_t count = 0;
+    enum status status = questions_are_undone(txn) ? maps_list(txn, entries, &count) : OK;
+
+    for (size_t i = 0; i < count && status == OK; i++)
+        if (entries[i].is_open)
+            status = close_question(txn, &entries[i]);
+    return turn_check(node, status);
+}
+
+/* --- storing ------------------------------------------------------------------------------ */
 
 enum status maps_put(struct node *node, struct slice kind, struct slice map)
 {
@@ -110,6 +211,8 @@ enum status maps_put(struct node *node, struct slice kind, struct slice map)
     mp_write_raw(&writer, map);
     if ((status = writer.status) == OK)
         status = store_put_meta(txn, name, mp_writer_bytes(&writer));
+    if (status == OK && has_question(map))
+        status = note_question(txn);
     if (status == OK && count == MAPS_MAX) {
         name_of(slice_of_text(others[count - 1].kind), name);
         status = store_delete_meta(txn, name);

@@ -28,6 +28,10 @@ enum status maps_list(struct store_txn *txn, struct maps_entry out_entries[MAPS_
                       size_t *out_count) MUST_CHECK;
 /* Check whether the source or another list was imported despite an open question. */
 bool maps_have_question(struct node *node);
+/* Note that an import of a file has begun in this turn.  It may leave a question open. */
+enum status maps_note_import(struct node *node, uint64_t number) MUST_CHECK;
+/* After an undo, close the questions if all imports that left them open are now undone. */
+enum status maps_follow_undo(struct node *node) MUST_CHECK;
 /* Store a mapping, which may be any MessagePack value.  nil deletes the mapping. */
 enum status maps_put(struct node *node, struct slice kind, struct slice map) MUST_CHECK;
 

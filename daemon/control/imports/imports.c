@@ -9,6 +9,7 @@
 #include "daemon/control/values.h"
 #include "daemon/gate/import_lock.h"
 #include "daemon/gate/numbers.h"
+#include "daemon/members/maps.h"
 #include "daemon/members/undo.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
@@ -39,7 +40,7 @@ enum status control_import_begin(struct request *request, struct mp_writer *writ
         return status;
     request_name_writer(request, who, sizeof who);
     status = imports_begin(request->node, who, ARGUMENT(request, file)->text, 0, &import);
-    if (status != OK)
+    if (status != OK || (status = maps_note_import(request->node, import.number)) != OK)
         return status;
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "import", import.number);

@@ -9,6 +9,7 @@
 #include "daemon/control/values.h"
 #include "daemon/gate/membership.h"
 #include "daemon/gate/numbers.h"
+#include "daemon/members/maps.h"
 #include "daemon/members/merge.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/write.h"
@@ -113,11 +114,13 @@ static enum status undo_page(struct node *node, struct undo *undo, const struct 
 
 static enum status store_undo(struct node *node, const struct undo *undo, bool finished)
 {
-    const enum status status = imports_put(node, &undo->by);
+    enum status status = imports_put(node, &undo->by);
 
     if (undo->by.removed != 0)
         removals_confirmed(node);
-    return status == OK && finished ? reviews_forget_import(node, undo->undone.number) : status;
+    if (status == OK && finished)
+        status = reviews_forget_import(node, undo->undone.number);
+    return status == OK && finished ? maps_follow_undo(node) : status;
 }
 
 static enum status answer_undo(struct request *request, struct undo *undo, struct page *page,
