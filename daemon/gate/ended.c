@@ -14,6 +14,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/members/layers.h"
 
 #include <endian.h>
 #include <string.h>
@@ -111,6 +112,10 @@ static int32_t last_day(struct node *node, const struct write_op *op,
         const struct slice at_hq = link_facts_person(node, hq_id).published;
 
         day = MAX(day, history_date(after, "expires", day));
+        /* If the row shows HQ's date, that may be older than the record which has ended. */
+        if (ended_is_former(at_hq) &&
+            history_field(after, slice_of_text(LAYER_OWN "expires")).size != 0)
+            day = MAX(day, history_date((struct slice[TIERS_ALL]){ at_hq }, "expires", day));
         return MIN(day, ended_is_former(at_hq) ? changed_of(at_hq, today) : today);
     }
     return MIN(day, today);

@@ -239,6 +239,25 @@ def test_a_return_to_another_chapter_ends_nothing_again():
         equal(former["ended"], "2031-03-10")
 
 
+def test_a_chapter_hears_of_a_lapse_before_the_renewal():
+    with federation() as (f, hq, fr):
+        f.join("lu")
+        person = sign_up(hq, "Ida Graf", "fr", expires="2031-03-12")
+        ida = approve(fr, person)
+        f.agree()
+        fr.stop()
+        hq.ctl("members", "edit", person, "expires=2031-03-20")
+        f.pass_to("2031-03-25 12:00")
+        f.hurry_until(lambda: not hq.ask("members.lapse").get("clock_doubt"), MENDED, "the date")
+        becomes(hq, person, status="lapsed")
+        f.agree()
+        hq.stop()
+        fr.start()
+        f.hurry_until(lambda: record(fr, ida)["status"] == "lapsed", MENDED, "the lapse arrives")
+        former, = fr.ask("retention.show", years=1, all=True)["members"]
+        equal(former["ended"], "2031-03-20")
+
+
 def test_a_life_member_is_told():
     with federation() as (f, hq, fr):
         ida = fr.add(**row("Ida Graf", expires="life"))["id"]
