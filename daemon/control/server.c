@@ -393,6 +393,13 @@ enum status server_await_edits(struct request *request, uint64_t since_s)
     return await_index(request, may_wait ? history_index_prepare_edits(node, since_s) : OK);
 }
 
+static bool enters_one_member(const struct request *request)
+{
+    return request->size <= ONE_MEMBER_SIZE && !ARGUMENT(request, import)->given &&
+           (strcmp(request->command->name, "members.apply") == 0 ||
+            strcmp(request->command->name, "members.save") == 0);
+}
+
 /* The first member number after a start is compared with those of all members.  A client that
  * enters one member asks for likely duplicates next, and one pass can prepare for both. */
 static enum status await_numbers(struct request *request)
@@ -402,9 +409,7 @@ static enum status await_numbers(struct request *request)
     if (request->size == 0 ||
         memmem(request->bytes, request->size, field, strlen(field)) == NULL)
         return await_index(request, OK);
-    const bool is_first = !request->node->member_index->is_complete[BY_NUMBER];
-
-    if (is_first && request->size <= ONE_MEMBER_SIZE)
+    if (!request->node->member_index->is_complete[BY_NUMBER] && enters_one_member(request))
         return server_await_members(request, LOOKUP_KEYS);
     return server_await_members(request, MEMBER_KEY(BY_NUMBER));
 }
