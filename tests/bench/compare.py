@@ -19,7 +19,7 @@ from rows import COLUMNS, batches, foreign_id, write_rows
 from federation import Federation, Node, wait_until
 from usage import settle
 
-SINGLE_WRITES = 2000  # enough to use up a link's allowance of single events
+SINGLE_WRITES = 4000  # enough to use up a link's allowance of single events
 BATCH = 4000
 
 
