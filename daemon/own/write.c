@@ -275,16 +275,26 @@ static uint64_t reserved_records(struct node *node, uint64_t limit)
     return reserve;
 }
 
+/* Looking up the settings for each row would slow an import by a tenth.  So unless the room
+ * must be exact, the whole reserve is assumed for as long as that leaves any. */
+static uint64_t room_for_members(struct node *node, uint64_t limit, uint64_t used, bool exact)
+{
+    const uint64_t least = room_below(limit, reserve_of(limit, RESERVED_RECORDS), used);
+
+    return least != 0 && !exact ? least
+                                : room_below(limit, reserved_records(node, limit), used);
+}
+
 static struct write_usage room_of(struct node *node, const struct write_usage *usage,
-                                  bool new_member)
+                                  bool new_member, bool exact)
 {
     const struct roster_node *place = roster_find(node, node->self->code);
     const uint64_t records = place == NULL ? 0 : place->entry.records_max;
     const uint64_t bytes = place == NULL ? 0 : place->entry.bytes_max;
     struct write_usage room;
 
-    room.records =
-        room_below(records, new_member ? reserved_records(node, records) : 0, usage->records);
+    room.records = new_member ? room_for_members(node, records, usage->records, exact)
+                              : room_below(records, 0, usage->records);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
         room.bytes[tier] = room_below(bytes, new_member ? reserve_of(bytes, RESERVED_BYTES) : 0,
                                       usage->bytes[tier]);
@@ -293,7 +303,7 @@ static struct write_usage room_of(struct node *node, const struct write_usage *u
 
 struct write_usage write_room(struct node *node, const struct write_usage *usage)
 {
-    return room_of(node, usage, true);
+    return room_of(node, usage, true, true);
 }
 
 /* Add the record in the scratch area to `usage`.  Return false if it does not fit.
@@ -301,7 +311,7 @@ struct write_usage write_room(struct node *node, const struct write_usage *usage
 static bool take_room(struct node *node, bool new_member, struct write_usage *usage)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
-    const struct write_usage room = room_of(node, usage, new_member);
+    const struct write_usage room = room_of(node, usage, new_member, false);
     struct write_usage after = *usage;
 
     if (!scratch->exists || scratch->removed) {
