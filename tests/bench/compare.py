@@ -114,8 +114,11 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--seconds", type=int, default=3, help="of updates in each run")
     options = parser.parse_args()
-    runs = [[measure(build, options.members, options.seconds)
-             for build in (options.old, options.new)] for _ in range(options.runs)]
+    builds = options.old, options.new
+    runs = []
+    for run in range(options.runs):
+        order = (0, 1) if run % 2 == 0 else (1, 0)  # neither build always follows the other
+        runs.append({at: measure(builds[at], options.members, options.seconds) for at in order})
     print(f"| {options.members:,} members | Old, ms | New, ms | Ratio |\n|---|--:|--:|--:|")
     for name in runs[0][0]:
         old, new = ([run[build][name] for run in runs] for build in range(2))
