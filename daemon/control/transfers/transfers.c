@@ -7,7 +7,6 @@
 #include "daemon/control/server.h"
 #include "daemon/control/transfers/known_person.h"
 #include "daemon/control/transfers/transfer_reply.h"
-#include "daemon/gate/numbers.h"
 #include "daemon/transfers/addresses.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
@@ -72,7 +71,7 @@ static enum status may_answer(struct request *request, enum answer answer)
 
     if (status != OK || answer != ANSWER_ACCEPT)
         return status;
-    return server_await_members(request, ADDRESSES_KEYS | NUMBERS_KEYS);
+    return server_await_members(request, ADDRESSES_KEYS | MEMBER_KEY(BY_NUMBER));
 }
 
 static enum status read_answer(struct request *request, enum answer *out_answer)
