@@ -111,7 +111,7 @@ def main() -> None:
     parser.add_argument("old", help="a directory of programs")
     parser.add_argument("new", help="another one")
     parser.add_argument("--members", type=int, default=280000)
-    parser.add_argument("--runs", type=int, default=5)
+    parser.add_argument("--runs", type=int, default=6)
     parser.add_argument("--seconds", type=int, default=3, help="of updates in each run")
     options = parser.parse_args()
     builds = options.old, options.new
