@@ -98,7 +98,7 @@ bool maps_have_question(struct node *node)
     return any_is_open(turn_read(node)) || list_source_count(node, "questions") != 0;
 }
 
-/* An earlier version did not record which import left a question open.  0 stands for that. */
+/* While a question is open, the recorded import remains the first that may have raised one. */
 enum status maps_note_import(struct node *node, uint64_t number)
 {
     struct store_txn *txn = &node->turn->txn;
@@ -116,7 +116,8 @@ static enum status note_question(struct store_txn *txn)
     return status == OK ? store_put_meta_uint(txn, META_QUESTION_LAST, newest) : status;
 }
 
-/* Check whether every import that may have left a question open has been undone in full. */
+/* Check whether every import that may have left a question open has been undone in full.
+ * The first is unknown, and stored as 0, if an older version raised the question. */
 static bool questions_are_undone(struct store_txn *txn)
 {
     uint64_t first = 0;
