@@ -70,7 +70,7 @@ static enum status copy_rows(struct node *node, struct node_feed *feed,
     if (rows == NULL)
         return NO_MEMORY;
     leaves_init(&leaves, staging->origin, feed->copy->sums);
-    while (status == OK && count < node->self->config.rows_per_slice && rows_next(rows, &row)) {
+    while (status == OK && count < node->self->config.rows_per_copy && rows_next(rows, &row)) {
         /* R13.9 */
         const bool has_expired = row.seq <= head->horizon && value_is_removal(row.value[tier]);
 
@@ -89,7 +89,7 @@ static enum status copy_rows(struct node *node, struct node_feed *feed,
     rows_close(&rows);
     if (status != OK || (status = store_put_staging(&node->turn->txn, staging)) != OK)
         return status == INVALID ? MISMATCH : status;
-    return count == node->self->config.rows_per_slice ? AGAIN : OK;
+    return count == node->self->config.rows_per_copy ? AGAIN : OK;
 }
 
 static enum status hash_rows(struct node *node, struct feed_copy *copy,

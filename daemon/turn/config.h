@@ -79,7 +79,8 @@ struct node_config {
      * default. */
     size_t chunk_changes_max;  /* EVENT_CHANGES_MAX */
     size_t delta_one_turn_max; /* DELTA_ONE_TURN_MAX */
-    size_t rows_per_slice;     /* ROWS_PER_SLICE, when merging a delta */
+    size_t rows_per_slice;     /* ROWS_PER_SLICE */
+    size_t rows_per_copy;      /* ROWS_PER_COPY */
     /* Slow compactions down, so that much happens while a small store is copied. */
     size_t compact_slice_bytes; /* 0: COMPACT_SLICE_BYTES */
     int64_t compact_pause_ms;   /* the longest time between two slices */

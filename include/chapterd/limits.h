@@ -64,7 +64,10 @@
 #define RECOVERED_IDS_MAX 20 /* record ids listed in the report of a recovery */
 #define LINKS_MAX 1024       /* peer connections, incoming and outgoing */
 #define DIAL_EXTRA 2         /* peers to connect to besides HQ and the next in the ring */
-#define ROWS_PER_SLICE 4096  /* rows copied, deleted or recounted in one turn */
+#define ROWS_PER_SLICE 4096  /* rows hashed, deleted or recounted in one turn */
+/* Rows of a feed that one turn copies.  Copying a row is cheap, and each turn ends with a
+ * flush. */
+#define ROWS_PER_COPY (4 * ROWS_PER_SLICE)
 /* HQ counts distinct persons by indexing memberships.  It indexes up to PERSONS_TURN_MAX in the
  * turn that writes them, and the rest in later turns, PERSONS_SLICE at a time.  The `counts`
  * command waits up to PERSONS_WAIT_MS for that to finish. */

@@ -110,6 +110,7 @@ void sim_start(int index)
         .delta_one_turn_max = world.plan.one_turn,
         .packs = world.plan.compress != 0,
         .rows_per_slice = world.plan.slice_rows,
+        .rows_per_copy = world.plan.slice_rows,
         .compact_slice_bytes = (size_t)world.plan.slice_rows * 1024,
         .compact_pause_ms = world.plan.slice_rows != 0 ? 100 : 0,
     };

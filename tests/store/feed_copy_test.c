@@ -113,6 +113,7 @@ static void send_changes(struct hq *hq, const struct signed_head *head, size_t l
     assert_ok(wire_read_changes(mp_writer_bytes(&writer), &answer));
     hq->node->self->config.delta_one_turn_max = CHANGED / 2;
     hq->node->self->config.rows_per_slice = SLICE;
+    hq->node->self->config.rows_per_copy = SLICE;
     staging_add_chunk(hq->node, NO_PEER, feeds_find(hq->node, "fr"), &answer, true);
 }
 
