@@ -5,10 +5,14 @@
 Each run imports the members with random ids at one chapter, which sends every field to HQ and to
 a second chapter.  All times are by the clock.  A ratio is the second build's time divided by the
 first's, and is computed run by run.  Both builds must be optimized.  The client for single writes
-is the program `probe` of the build that CHAPTERD_BIN names."""
+is the program `probe` of the build that CHAPTERD_BIN names.
+
+A shared machine changes its speed from one minute to the next.  So both federations exist at once,
+and take turns at each step."""
 
 import argparse
 import os
+import shutil
 import statistics
 import time
 from typing import Callable
@@ -21,6 +25,7 @@ from usage import settle
 
 SINGLE_WRITES = 4000  # enough to use up a link's allowance of single events
 BATCH = 4000
+CATCH_UPS = 5  # in each run, which gives their median
 
 
 def milliseconds(work: Callable[[], object]) -> float:
@@ -30,15 +35,22 @@ def milliseconds(work: Callable[[], object]) -> float:
 
 
 class Run:
-    """One federation of a build, and the measurements that follow each other in it."""
+    """One federation of a build, and the steps that follow each other in it.
 
-    def __init__(self, f: Federation, members: int):
-        self.f, self.members = f, members
-        token = f.invite("fr", "--records-max", str(4 * members + SINGLE_WRITES),
+    Each step leaves the daemons idle, so that they do not disturb the other build."""
+
+    def __init__(self, f: Federation, options: argparse.Namespace):
+        self.f, self.members, self.seconds = f, options.members, options.seconds
+        token = f.invite("fr", "--records-max", str(4 * self.members + SINGLE_WRITES),
                          "--bytes-max", "64G")
         self.fr = f.join("fr", token=token)
-        self.times: dict[str, float] = {}
-        f.agree()
+        self.fr.ctl("tiers", "set", *(f"{name}=federation" for name in COLUMNS.split(",")
+                                      if name not in ("kind", "status")))
+        self.times: dict[str, list[float]] = {}
+        self.rest()
+
+    def note(self, name: str, time_ms: float) -> None:
+        self.times.setdefault(name, []).append(time_ms)
 
     def wait_for(self, node: Node) -> None:
         head = self.fr.feeds()["fr"]
@@ -52,57 +64,73 @@ class Run:
     def load(self) -> None:
         path = os.path.join(self.f.dir, "list.csv")
         write_rows(path, self.members, foreign=True)
-        self.fr.ctl("tiers", "set", *(f"{name}=federation" for name in COLUMNS.split(",")
-                                      if name not in ("kind", "status")))
+        os.sync()
+        self.note("Import, until verified at HQ",
+                  milliseconds(lambda: self.fr.ctl("import", path, "--apply", timeout=LONG))
+                  + milliseconds(lambda: self.wait_for(self.f.hq)))
         self.rest()
-        self.times["Import, until verified at HQ"] = (
-            milliseconds(lambda: self.fr.ctl("import", path, "--apply", timeout=LONG))
-            + milliseconds(lambda: self.wait_for(self.f.hq)))
 
-    def write(self, seconds: int) -> None:
+    def write(self) -> None:
         fr, hq, path = self.fr, self.f.hq, os.path.join(self.f.dir, "ids")
         with open(path, "w", encoding="ascii") as file:
             file.writelines(f"{foreign_id(number)}\0" for number in range(self.members))
-        self.rest()
+        os.sync()
         ns = program("probe", "write", fr.socket, "fr", SINGLE_WRITES, hq.socket)["visible_ns"][0]
-        self.times["One write, until visible at HQ"] = statistics.median(ns) / 1e6
-        self.times[f"The slowest of {SINGLE_WRITES:,} such writes"] = max(ns) / 1e6
-        done = program("probe", "update", fr.socket, "fr", seconds, 1, 1, 1, hq.socket, path)
-        self.times["One update of a series by one client"] = 1e3 * done["seconds"] / done["updates"]
+        self.note("One write, until visible at HQ", statistics.median(ns) / 1e6)
+        self.note(f"The slowest of {SINGLE_WRITES:,} such writes", max(ns) / 1e6)
+        done = program("probe", "update", fr.socket, "fr", self.seconds, 1, 1, 1, hq.socket, path)
+        self.note("One update of a series by one client", 1e3 * done["seconds"] / done["updates"])
+        self.rest()
 
     def sync(self) -> None:
-        self.rest()
         lu = self.f.join("lu", start=False)
-        self.times["First sync of a new chapter"] = milliseconds(lambda: self.wait_for(lu.start()))
+        self.note("First sync of a new chapter", milliseconds(lambda: self.wait_for(lu.start())))
         self.rest()
         lu.stop()
+        shutil.copytree(lu.dir, lu.dir + ".behind")
+        os.sync()
+
+    def update(self) -> None:
         ops = [{"op": "put", "id": str(member), "fields": {"name": f"Missed {n}"}}
                for n, member in enumerate(batches(self.members)[0])]
-        for at in range(0, len(ops), BATCH):
+        self.note("`members.apply` to a tenth of the members", milliseconds(lambda: [
             self.fr.ask("members.apply", LONG, brief=True, ops=ops[at:at + BATCH])
+            for at in range(0, len(ops), BATCH)]))
         self.rest()
-        self.times["Restart and catch up on updates to a tenth"] = milliseconds(
-            lambda: self.wait_for(lu.start()))
+
+    def catch_up(self) -> None:
+        lu = self.f.nodes["lu"]
+        self.note("Restart and catch up on those updates",
+                  milliseconds(lambda: self.wait_for(lu.start())))
+        lu.stop()
+        shutil.rmtree(lu.dir)
+        shutil.copytree(lu.dir + ".behind", lu.dir)
+        os.sync()
 
     def add(self) -> None:
         self.fr.stop()
         self.fr.start()
         self.rest()
-        self.times["First `members add` after a start"] = milliseconds(lambda: self.fr.ctl(
+        self.note("First `members add` after a start", milliseconds(lambda: self.fr.ctl(
             "members", "add", "name=New Member", "email=new@example.org", "external_id=new",
-            timeout=LONG))
+            timeout=LONG)))
 
 
-def measure(programs: str, members: int, seconds: int) -> dict[str, float]:
+def federation_of(programs: str) -> Federation:
     federation = Federation("Benchmark Society")
     federation.bin = programs
-    with federation as f:
-        run = Run(f, members)
-        run.load()
-        run.write(seconds)
-        run.sync()
-        run.add()
-        return run.times
+    return federation
+
+
+def measure(options: argparse.Namespace, old_is_first: bool) -> list[dict[str, float]]:
+    """Return the times of the old build and of the new one."""
+    with federation_of(options.old) as old, federation_of(options.new) as new:
+        runs = [Run(old, options), Run(new, options)]
+        for step in [Run.load, Run.write, Run.sync, Run.update, *[Run.catch_up] * CATCH_UPS,
+                     Run.add]:
+            for run in runs if old_is_first else reversed(runs):
+                step(run)
+    return [{name: statistics.median(times) for name, times in run.times.items()} for run in runs]
 
 
 def main() -> None:
@@ -114,11 +142,7 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=6)
     parser.add_argument("--seconds", type=int, default=3, help="of updates in each run")
     options = parser.parse_args()
-    builds = options.old, options.new
-    runs = []
-    for run in range(options.runs):
-        order = (0, 1) if run % 2 == 0 else (1, 0)  # neither build always follows the other
-        runs.append({at: measure(builds[at], options.members, options.seconds) for at in order})
+    runs = [measure(options, old_is_first=run % 2 == 0) for run in range(options.runs)]
     print(f"| {options.members:,} members | Old, ms | New, ms | Ratio |\n|---|--:|--:|--:|")
     for name in runs[0][0]:
         old, new = ([run[build][name] for run in runs] for build in range(2))
