@@ -254,6 +254,9 @@ static void test_uuids(void **state)
     for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
         assert_false(uuid_parse(slice_of_text(bad[i]), upper));
     assert_memory_equal(upper, id, ID_SIZE); /* written only on success */
+    assert_int_equal(uuid_compare(id, upper), 0);
+    upper[ID_SIZE - 1]++;
+    assert_true(uuid_compare(id, upper) < 0);
 }
 
 /* The example of RFC 9562, appendix A.6. */

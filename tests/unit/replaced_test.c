@@ -75,11 +75,28 @@ static void test_a_full_note_is_encoded_whole(void **state)
     }
 }
 
+static void test_reopening_forgets_only_the_lists_that_set_the_field(void **state)
+{
+    const struct slice field = slice_of_text("text 0");
+    struct replaced note;
+
+    (void)state;
+    replaced_read(member, SLICE_NONE, &note);
+    add(&note, 0, 1);
+    replaced_agree(&note, field, slice_of_text("agreed"), false);
+    replaced_agree(&note, field, slice_of_text("overruled"), true);
+    assert_int_equal(find(&note, "overruled", 0, 1), CELL_UNEDITED);
+    replaced_reopen(&note, field);
+    assert_int_equal(find(&note, "overruled", 0, 1), CELL_STALE);
+    assert_int_equal(find(&note, "agreed", 0, 1), CELL_UNEDITED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_busy_field_keeps_what_the_lists_have),
         cmocka_unit_test(test_a_full_note_is_encoded_whole),
+        cmocka_unit_test(test_reopening_forgets_only_the_lists_that_set_the_field),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

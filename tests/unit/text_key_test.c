@@ -91,12 +91,28 @@ static void test_letters_agree_with_whole_names(void **state)
     }
 }
 
+static void test_what_a_spreadsheet_leaves_of_a_number(void **state)
+{
+    static const char *const cases[][2] = { { "007", "7" },
+                                            { "+33 1 23-45", "33 1 23-45" },
+                                            { "123", "" },
+                                            { "007a", "" },
+                                            { "", "" } };
+
+    (void)state;
+    for (size_t i = 0; i < COUNT_OF(cases); i++)
+        assert_true(slice_is_text(text_cut_number(slice_of_text(cases[i][0])), cases[i][1]));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = { cmocka_unit_test(test_trim),
-                                        cmocka_unit_test(test_pairs),
-                                        cmocka_unit_test(test_long_texts),
-                                        cmocka_unit_test(test_letters_agree_with_whole_names) };
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_trim),
+        cmocka_unit_test(test_pairs),
+        cmocka_unit_test(test_long_texts),
+        cmocka_unit_test(test_letters_agree_with_whole_names),
+        cmocka_unit_test(test_what_a_spreadsheet_leaves_of_a_number),
+    };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

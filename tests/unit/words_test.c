@@ -5,6 +5,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -98,12 +99,55 @@ static void test_contain(void **state)
     assert_false(words_contain("", ""));
 }
 
+static void test_marked_characters(void **state)
+{
+    char out[16];
+
+    (void)state;
+    assert_int_equal(words_escape(out, sizeof out, slice_of_text("a\"b"), "\""), 4);
+    assert_string_equal(out, "a\\\"b");
+}
+
+#define LONG_OPTION "[--an-option-with-a-long-name VALUE]"
+#define CHOICES "first-choice|second-choice|third-choice|fourth-choice|fifth-choice|"
+#define NEXT_LINE "\n           "
+
+static void test_usage(void **state)
+{
+    static const struct {
+        const char *arguments, *text;
+    } cases[] = {
+        { "", "run\n" },
+        { "ID [--wait S]", "run ID [--wait S]\n" },
+        { "ID " LONG_OPTION " " LONG_OPTION " [--last]",
+          "run ID " LONG_OPTION " " LONG_OPTION NEXT_LINE "[--last]\n" },
+        { "ID " LONG_OPTION " [--outer [--inner] [--another-long-inner-option]]",
+          "run ID " LONG_OPTION NEXT_LINE
+          "[--outer [--inner] [--another-long-inner-option]]\n" },
+        { CHOICES "sixth-choice", "run" NEXT_LINE CHOICES NEXT_LINE "sixth-choice\n" },
+    };
+
+    (void)state;
+    for (size_t i = 0; i < COUNT_OF(cases); i++) {
+        char *text = NULL;
+        size_t size = 0;
+        FILE *stream = open_memstream(&text, &size);
+
+        assert_non_null(stream);
+        words_print_usage(stream, "run", cases[i].arguments);
+        assert_int_equal(fclose(stream), 0);
+        assert_string_equal(text, cases[i].text);
+        free(text);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_nearest), cmocka_unit_test(test_names),
         cmocka_unit_test(test_quotes),  cmocka_unit_test(test_small_room),
-        cmocka_unit_test(test_contain),
+        cmocka_unit_test(test_contain), cmocka_unit_test(test_marked_characters),
+        cmocka_unit_test(test_usage),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
