@@ -70,6 +70,18 @@ static enum status unite(struct node *node, const uint8_t keep[ID_SIZE],
                         : status;
 }
 
+/* Check whether a row is only an unanswered application.  After a merge at HQ, even such a row
+ * lacks the derived id. */
+static bool is_only_applicant(struct node *node, const struct linked_member *member)
+{
+    struct slice values[TIERS_ALL];
+
+    if (member->status != MEMBER_PENDING)
+        return false;
+    return !member->matched || (typed_records_get_member(node, member->id, values) &&
+                                !link_is_listed(node->self->code, member->id, values));
+}
+
 /* Before the upgrade, only the operator could have kept two such rows apart. */
 static bool was_kept_apart(struct node *node, const struct linked_member *member,
                            const uint8_t other[ID_SIZE])
@@ -157,9 +169,8 @@ enum status matching_follow(struct node *node, const struct linked_member *membe
 
     if (hq_links_find(node, node->feeds->own, hq_id, &other) &&
         memcmp(other.id, member->id, ID_SIZE) != 0)
-        return is_listed || (other.status == MEMBER_PENDING && !other.matched)
-                   ? unite(node, member->id, other.id)
-                   : unite(node, other.id, member->id);
+        return is_listed || is_only_applicant(node, &other) ? unite(node, member->id, other.id)
+                                                            : unite(node, other.id, member->id);
     if (is_listed)
         return reviews_forget(node, member->id, NULL);
     mp_writer_init_heap(&fields, LAYERS_SIZE_MAX);

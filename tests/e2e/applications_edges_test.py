@@ -352,6 +352,28 @@ def test_restore_and_merge():
         becomes(fr, at_fr, hq_id=bert, status="active", name="Bert Berg")
 
 
+def test_an_approved_member_keeps_the_id_through_two_merges_at_hq():
+    """The order of the ids must not matter, so there are several people."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        people = []
+        for name in ("Anna", "Bert", "Cleo", "Dirk", "Enid", "Falk", "Gina", "Hugo"):
+            first, second = sign_up(hq, name + " Berg", "fr"), sign_up(hq, name + " B", "fr")
+            people.append((own(hq, name), first, second))
+        approved = {kept: approve(fr, first) for kept, first, _ in people}
+        for _, _, second in people:
+            linked(fr, second, status="pending")
+        fr.stop()
+        for kept, first, second in people:
+            hq.ctl("members", "merge", second, first)
+            hq.ctl("members", "merge", kept, second)
+        fr.start()
+        wait_until(lambda: sorted(x["hq_id"] for x in members(fr)) == sorted(approved), MENDED,
+                   "each person has one member")
+        for kept, member in approved.items():
+            check(linked(fr, kept, status="active")["id"] == member, members(fr))
+
+
 def test_returns_after_a_removal_or_an_erasure():
     with Federation() as f:
         hq, de = f.hq, f.join("de")
@@ -407,6 +429,8 @@ def test_a_full_chapter_gets_its_applicants_later():
 
 if __name__ == "__main__":
     main(test_transfers, test_dissolution, test_erasure_report, test_retention, test_undo,
-         test_restore_and_merge, test_returns_after_a_removal_or_an_erasure,
+         test_restore_and_merge,
+         test_an_approved_member_keeps_the_id_through_two_merges_at_hq,
+         test_returns_after_a_removal_or_an_erasure,
          test_retention_sees_a_member_who_is_just_changing,
          test_a_full_chapter_gets_its_applicants_later)
