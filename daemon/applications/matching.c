@@ -11,6 +11,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/members/merge_rule.h"
 
 #include <string.h>
 
@@ -70,16 +71,18 @@ static enum status unite(struct node *node, const uint8_t keep[ID_SIZE],
                         : status;
 }
 
-/* Check whether a row is only an unanswered application.  After a merge at HQ, even such a row
- * lacks the derived id. */
-static bool is_only_applicant(struct node *node, const struct linked_member *member)
+/* Of two rows with one "hq_id", check whether `other` is merged into `member`, which the chapter
+ * has not entered itself.  A new application gives way, and so does a weaker answer. */
+static bool gives_way(struct node *node, const struct linked_member *other,
+                      const struct linked_member *member)
 {
     struct slice values[TIERS_ALL];
 
-    if (member->status != MEMBER_PENDING)
-        return false;
-    return !member->matched || (typed_records_get_member(node, member->id, values) &&
-                                !link_is_listed(node->self->code, member->id, values));
+    if (other->status == MEMBER_PENDING && !other->matched)
+        return true;
+    return merge_rule_answer_rank(other->status) < merge_rule_answer_rank(member->status) &&
+           typed_records_get_member(node, other->id, values) &&
+           !link_is_listed(node->self->code, other->id, values);
 }
 
 /* Before the upgrade, only the operator could have kept two such rows apart. */
@@ -169,7 +172,7 @@ enum status matching_follow(struct node *node, const struct linked_member *membe
 
     if (hq_links_find(node, node->feeds->own, hq_id, &other) &&
         memcmp(other.id, member->id, ID_SIZE) != 0)
-        return is_listed || is_only_applicant(node, &other) ? unite(node, member->id, other.id)
+        return is_listed || gives_way(node, &other, member) ? unite(node, member->id, other.id)
                                                             : unite(node, other.id, member->id);
     if (is_listed)
         return reviews_forget(node, member->id, NULL);

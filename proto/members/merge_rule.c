@@ -42,3 +42,13 @@ bool merge_rule_is_replaced(struct merge_term one, struct merge_term other,
     /* A grace period does not count against a membership that goes on. */
     return merge_rule_outlasts(other, one, dates);
 }
+
+int merge_rule_answer_rank(enum member_status answer)
+{
+    static const int ranks[MEMBER_STATUS_COUNT] = {
+        [MEMBER_PENDING] = 1, [MEMBER_LEFT] = 2,      [MEMBER_LAPSED] = 3,
+        [MEMBER_ACTIVE] = 4,  [MEMBER_SUSPENDED] = 5,
+    };
+
+    return ranks[answer];
+}

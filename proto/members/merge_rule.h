@@ -28,5 +28,7 @@ bool merge_rule_outlasts(struct merge_term term, struct merge_term rival,
  * membership does not decide the class. */
 bool merge_rule_is_replaced(struct merge_term one, struct merge_term other,
                             struct merge_dates dates);
+/* Rank a chapter's answer to an application.  The higher one goes on (R29.14). */
+int merge_rule_answer_rank(enum member_status answer);
 
 #endif

@@ -353,16 +353,17 @@ def test_restore_and_merge():
 
 
 def test_an_approved_member_keeps_the_id_through_two_merges_at_hq():
-    """The order of the ids must not matter, so there are several people."""
+    """The order of the ids must not matter, so there are several people for each answer."""
     with Federation() as f:
         hq, fr = f.hq, f.join("fr")
-        people = []
-        for name in ("Anna", "Bert", "Cleo", "Dirk", "Enid", "Falk", "Gina", "Hugo"):
+        people, approved = [], {}
+        for number in range(24):
+            name = f"Person{number}"
             first, second = sign_up(hq, name + " Berg", "fr"), sign_up(hq, name + " B", "fr")
             people.append((own(hq, name), first, second))
-        approved = {kept: approve(fr, first) for kept, first, _ in people}
-        for _, _, second in people:
-            linked(fr, second, status="pending")
+        for (kept, first, second), answer in zip(people, ["pending", "left"] * 12):
+            approved[kept] = approve(fr, first)
+            fr.ctl("members", "edit", linked(fr, second)["id"], "status=" + answer)
         fr.stop()
         for kept, first, second in people:
             hq.ctl("members", "merge", second, first)

@@ -91,6 +91,17 @@ static void test_a_grace_period_is_not_replaced_by_an_ended_membership(void **st
     assert_false(merge_rule_is_replaced(in_grace, left, dates));
 }
 
+static void test_the_order_of_answers(void **state)
+{
+    static const enum member_status order[] = {
+        MEMBER_NONE, MEMBER_PENDING, MEMBER_LEFT, MEMBER_LAPSED, MEMBER_ACTIVE, MEMBER_SUSPENDED
+    };
+
+    (void)state;
+    for (size_t i = 1; i < COUNT_OF(order); i++)
+        assert_true(merge_rule_answer_rank(order[i - 1]) < merge_rule_answer_rank(order[i]));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -98,6 +109,7 @@ int main(void)
         cmocka_unit_test(test_which_end_is_kept),
         cmocka_unit_test(test_which_membership_is_replaced),
         cmocka_unit_test(test_a_grace_period_is_not_replaced_by_an_ended_membership),
+        cmocka_unit_test(test_the_order_of_answers),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
