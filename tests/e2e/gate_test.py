@@ -253,6 +253,7 @@ def test_moved_and_merged_people_stay_out():
         restore(fr, backup)
         stay_out()
         f.pass_to("2032-09-01")
+        f.pass_a_day()  # after a sleep, the daily work may wait for an hour
         f.hurry_until(lambda: not fr.ask("members.removed")["members"], 120, "the history expires")
         stay_out()
         equal(imported(fr, [person(EVE, 0)])["added"], 1)
