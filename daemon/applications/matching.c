@@ -71,8 +71,8 @@ static enum status unite(struct node *node, const uint8_t keep[ID_SIZE],
                         : status;
 }
 
-/* Of two rows with one "hq_id", check whether `other` is merged into `member`, which the
- * chapter has not entered itself.  A new application gives way, and so does a weaker answer. */
+/* Check whether `other` should be merged into `member`, which has the same "hq_id".  That holds
+ * for a new application, and for a weaker answer that the chapter has not entered itself. */
 static bool gives_way(struct node *node, const struct linked_member *other,
                       const struct linked_member *member)
 {
