@@ -24,6 +24,9 @@ struct feed_links {
 struct hq_links {
     struct feed_links feeds[ORIGINS_MAX];
     struct id_table chapters; /* HQ: hq_id -> the code of a chapter that has or had a link */
+    /* hq_merges.c: how far HQ's feed has been read, and whether a member awaits an entry */
+    uint64_t merges_epoch, merges_seq;
+    bool merges_wait;
 };
 
 /* A chapter's member with the field "hq_link". */
@@ -52,5 +55,8 @@ bool hq_links_get(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
 /* Find the person's member in a feed.  Of several, the home wins, and then a current link. */
 bool hq_links_find(struct node *node, uint32_t feed, const uint8_t hq_id[ID_SIZE],
                    struct linked_member *out);
+/* Check whether the person has a member at this chapter other than `id`. */
+bool hq_links_has_other(struct node *node, const uint8_t hq_id[ID_SIZE],
+                        const uint8_t id[ID_SIZE]);
 
 #endif

@@ -2,6 +2,7 @@
 /* intake.c - Ask HQ, and turn each entry of its answer into HQ's layer of a member. */
 #include "daemon/applications/intake.h"
 #include "daemon/applications/hq_links.h"
+#include "daemon/applications/hq_merges.h"
 #include "daemon/applications/link_write.h"
 #include "daemon/applications/matching.h"
 #include "daemon/gate/link_facts.h"
@@ -305,7 +306,11 @@ static enum status write_answer(struct node *node)
     const bool is_long = status == OK && answer.entries.count >= APPLICANTS_MAX / 4;
 
     if (status == OK)
+        status = hq_merges_revert(node);
+    if (status == OK)
         status = prepare_index(node, answer);
+    if (status == OK)
+        status = hq_merges_release(node, &answer);
     while (status == OK && applicant_next(&answer.entries, &entry)) {
         const struct arrival arrival = arrival_of(entry);
 

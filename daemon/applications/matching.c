@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* matching.c - Compare linked members with the chapter's other members by name and address. */
 #include "daemon/applications/matching.h"
+#include "daemon/applications/hq_merges.h"
 #include "daemon/applications/link_write.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
@@ -71,18 +72,36 @@ static enum status unite(struct node *node, const uint8_t keep[ID_SIZE],
                         : status;
 }
 
-/* Check whether `other` should be merged into `member`, which has the same "hq_id".  That holds
- * for a new application, and for a weaker answer that the chapter has not entered itself. */
-static bool gives_way(struct node *node, const struct linked_member *other,
-                      const struct linked_member *member)
+static bool is_listed_row(struct node *node, const uint8_t id[ID_SIZE])
 {
     struct slice values[TIERS_ALL];
 
-    if (other->status == MEMBER_PENDING && !other->matched)
-        return true;
-    return merge_rule_answer_rank(other->status) < merge_rule_answer_rank(member->status) &&
-           typed_records_get_member(node, other->id, values) &&
-           !link_is_listed(node->self->code, other->id, values);
+    return typed_records_get_member(node, id, values) &&
+           link_is_listed(node->self->code, id, values);
+}
+
+static bool is_new_application(const struct linked_member *member)
+{
+    return member->status == MEMBER_PENDING && !member->matched;
+}
+
+/* Check whether `other` should be merged into `member`, which has the same "hq_id" (R29.14). */
+static bool gives_way(struct node *node, const struct linked_member *other,
+                      const struct linked_member *member)
+{
+    const bool is_listed = is_listed_row(node, member->id);
+
+    if (is_listed != is_listed_row(node, other->id))
+        return is_listed;
+    if (!is_listed && is_new_application(member) != is_new_application(other))
+        return is_new_application(other);
+    if (!is_listed &&
+        merge_rule_answer_rank(member->status) != merge_rule_answer_rank(other->status))
+        return merge_rule_answer_rank(member->status) > merge_rule_answer_rank(other->status);
+    /* If HQ undoes its merge, later edits then stay with the person whose name was shown. */
+    if (hq_merges_has_followed(node, member->id) != hq_merges_has_followed(node, other->id))
+        return hq_merges_has_followed(node, other->id);
+    return is_listed;
 }
 
 /* Before the upgrade, only the operator could have kept two such rows apart. */
@@ -168,13 +187,11 @@ enum status matching_follow(struct node *node, const struct linked_member *membe
     if (!member->state.known || member->state.held ||
         !typed_records_get_member(node, member->id, values))
         return OK;
-    const bool is_listed = link_is_listed(node->self->code, member->id, values);
-
     if (hq_links_find(node, node->feeds->own, hq_id, &other) &&
         memcmp(other.id, member->id, ID_SIZE) != 0)
-        return is_listed || gives_way(node, &other, member) ? unite(node, member->id, other.id)
-                                                            : unite(node, other.id, member->id);
-    if (is_listed)
+        return gives_way(node, &other, member) ? unite(node, member->id, other.id)
+                                               : unite(node, other.id, member->id);
+    if (link_is_listed(node->self->code, member->id, values))
         return reviews_forget(node, member->id, NULL);
     mp_writer_init_heap(&fields, LAYERS_SIZE_MAX);
     if ((status = history_shown_fields(values, &fields)) != OK)

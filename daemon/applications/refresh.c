@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* refresh.c - Compare a linked member's row with the rule, and let the gate correct it. */
 #include "daemon/applications/refresh.h"
+#include "daemon/applications/hq_merges.h"
 #include "daemon/applications/intake.h"
 #include "daemon/applications/link_write.h"
 #include "daemon/gate/link_facts.h"
@@ -102,16 +103,20 @@ enum status refresh_member(struct node *node, const struct linked_member *member
     char state_text[LINK_STATE_SIZE];
     char hq_id[UUID_TEXT_SIZE];
     struct stored_row row;
+    enum status status;
 
     /* A row without layers waits until HQ can send its own.  An ended link stays as it is. */
     if (!read_row(node, member->id, &row) ||
         (!state.known && (member->link == HQ_LINK_ENDED || !intake_is_current(node))))
         return OK;
+    const bool is_merged = memcmp(row.person.id, row.hq_id, ID_SIZE) != 0;
     /* HQ sends its layer for a member without a version. */
-    const bool asks = !state.known || memcmp(row.person.id, row.hq_id, ID_SIZE) != 0;
+    const bool asks = !state.known || is_merged;
 
     if (!asks && !link_may_release(&row.layers, state, &row.terms) && is_current(&row, state))
         return OK;
+    if (is_merged && (status = hq_merges_note(node, member->id, row.person.id)) != OK)
+        return status;
     state.held = state.known ? state.held && !releases : node->self->upgraded_s != 0;
     node->intake->asks_after_pass |= asks;
     uuid_format(row.person.id, hq_id);

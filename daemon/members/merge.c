@@ -6,6 +6,7 @@
 #include "daemon/gate/gate.h"
 #include "daemon/gate/merges.h"
 #include "daemon/members/merge_fields.h"
+#include "daemon/members/undo.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
@@ -302,4 +303,56 @@ enum status merge_separate(struct node *node, const struct import *bulk, struct 
         (status = apply(node, by, op, who, out_result)) == OK && out_result->status != OK)
         status = merges_link(node, keep, removal.id);
     return turn_check(node, status);
+}
+
+/* Find the bulk change that has merged `other` away, unless it is `after_bulk` or earlier. */
+static enum status find_merge(struct node *node, const uint8_t other[ID_SIZE],
+                              uint64_t after_bulk, struct import *out)
+{
+    struct history_entry removal;
+    enum status status;
+
+    out->number = UINT64_MAX;
+    while ((status = imports_bulk_before(node, out->number, out)) == OK &&
+           out->number > after_bulk)
+        if (out->action == BULK_MERGE && out->undone_from == 0 &&
+            merge_removal(&node->turn->txn, out, &removal) == OK &&
+            memcmp(removal.id, other, ID_SIZE) == 0)
+            return OK;
+    return status == OK ? NOT_FOUND : status;
+}
+
+static void ignore_left(void *context, const struct undo_left *left)
+{
+    (void)context;
+    (void)left;
+}
+
+enum status merge_undo_last(struct node *node, const uint8_t keep[ID_SIZE], uint64_t after_bulk,
+                            const char *who)
+{
+    CLEANUP(undo_done) struct undo undo = { .who = who, .visit = ignore_left };
+    struct write_result result;
+    uint8_t other[ID_SIZE];
+    enum status status;
+
+    if ((status = merges_latest(node, keep, other)) != OK ||
+        (status = find_merge(node, other, after_bulk, &undo.undone)) != OK)
+        return status;
+    if (strcmp(undo.undone.who, who) != 0)
+        return NOT_FOUND;
+    if ((status = imports_begin_bulk(node, who, BULK_UNDO, SLICE_NONE, &undo.by)) != OK ||
+        (status = merge_separate(node, &undo.undone, &undo.by, who, &result)) != OK)
+        return status;
+    if (result.status != OK)
+        return NOT_FOUND;
+    undo.before = undo.undone.last + 1;
+    do
+        status = undo_next(node, &undo);
+    while (status == OK || status == AGAIN);
+    undo.undone.undone_by = undo.by.number;
+    undo.undone.undone_from = BULK_UNDONE;
+    if (status == NOT_FOUND && (status = imports_put(node, &undo.by)) == OK)
+        status = imports_put(node, &undo.undone);
+    return status;
 }

@@ -15,6 +15,7 @@ set(slow_files merger churn claims crash hostile_peer idle long_line outside par
 set(quick_api_changes test_a_copy_stays_equal test_long_polling)
 set(quick_api_recipes test_curl_from_cron)
 set(quick_applications_edges test_undo test_erasure_report)
+set(quick_applications_unmerge test_every_pair_of_answers)
 set(quick_backup_download test_who_may_download test_the_reminder)
 set(quick_big_year test_a_backup_after_a_count_of_everyone)
 set(quick_clock test_a_chapter_that_starts_ahead_loses_nothing test_hq_a_month_ahead_opens_nothing)

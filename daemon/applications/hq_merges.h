@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* hq_merges.h - Give a member their own link back when HQ undoes a merge (R29.14).
+ *
+ * A link follows HQ's merge to the kept record, and the chapter may then merge two members.
+ * refresh.c notes here where the link came from.  intake.c and endings.c revert what no longer
+ * holds before they act on HQ's feed. */
+#ifndef CHAPTERD_APPLICATIONS_HQ_MERGES_H
+#define CHAPTERD_APPLICATIONS_HQ_MERGES_H
+
+#include "proto/members/applicants.h"
+
+struct node;
+
+/* Note that this member's link is about to follow a merge to HQ's record `kept`.  Return
+ * REFUSED if members may not change now. */
+enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
+                           const uint8_t kept[ID_SIZE]) MUST_CHECK;
+/* Check whether this member has such a note. */
+bool hq_merges_has_followed(struct node *node, const uint8_t id[ID_SIZE]);
+/* Revert the merges that HQ has undone.  Return AGAIN if more remains, and REFUSED if members
+ * may not change now. */
+enum status hq_merges_revert(struct node *node) MUST_CHECK;
+/* Finish that for the members who have waited for an entry of this answer.  The caller must
+ * write the answer in the same turn. */
+enum status hq_merges_release(struct node *node,
+                              const struct applicants_message *answer) MUST_CHECK;
+
+#endif

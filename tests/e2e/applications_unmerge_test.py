@@ -1,0 +1,243 @@
+# SPDX-License-Identifier: MPL-2.0
+"""When HQ undoes a merge, each person gets their own member back at the chapter."""
+
+import itertools
+import time
+
+from applying import becomes, linked, members, sign_up
+from federation import MENDED, Federation, check, main, wait_until
+
+ANSWERS = "pending", "active", "left", "suspended"
+COMPARED = "hq_id", "name", "email", "status", "phone", "tags", "expires", "mail"
+
+
+def rows(chapter):
+    return {m["id"]: {name: m.get(name) for name in COMPARED} for m in members(chapter)}
+
+
+def has_rows(chapter, expected):
+    def differences():
+        found = rows(chapter)
+        return [(expected.get(key), found.get(key)) for key in {*expected, *found}
+                if expected.get(key) != found.get(key)]
+    deadline = time.monotonic() + MENDED
+    while (different := differences()) and time.monotonic() < deadline:
+        time.sleep(0.1)
+    check(not different, different)
+
+
+def has_links(chapter, people):
+    wait_until(lambda: sorted(m["hq_id"] for m in members(chapter)) == sorted(people), MENDED,
+               "each person has one member")
+
+
+def answer(chapter, person, status, *fields):
+    member = linked(chapter, person)["id"]
+    chapter.ctl("members", "edit", member, "status=" + status, *fields)
+    return member
+
+
+def merge(hq, keep, other):
+    hq.ctl("members", "merge", keep, other)
+
+
+def undo(hq, keep, other):
+    hq.ctl("members", "merge", keep, other, "--undo")
+
+
+def test_every_pair_of_answers():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        cases = [*itertools.product(ANSWERS, ANSWERS), ("listed", "active"), ("active", "listed"),
+                 ("listed", "listed")]
+        pairs = []
+        for number, answers in enumerate(cases):
+            names = f"Kept{number}", f"Other{number}"
+            for name, given in zip(names, answers):
+                if given == "listed":
+                    fr.add(name=name, email=name.lower() + "@example.org")
+            pairs.append([sign_up(hq, name, "fr") for name in names])
+        for (keep, other), answers in zip(pairs, cases):
+            kept_status, other_status = (x.replace("listed", "active") for x in answers)
+            answer(fr, keep, kept_status, "tags=board")
+            answer(fr, other, other_status, "phone=5550100", "mail=no", "expires=2099-12-31")
+        before = rows(fr)
+
+        # The second time, the chapter hears of the undo only after a crash.
+        for crashes in False, True:
+            for pair in pairs:
+                merge(hq, *pair)
+            has_links(fr, [keep for keep, _ in pairs])
+            if crashes:
+                f.agree()
+                fr.kill()
+            for pair in pairs:
+                undo(hq, *pair)
+            if crashes:
+                fr.start()
+            has_rows(fr, before)
+            for pair in pairs:
+                for person in pair:
+                    status = linked(fr, person)["status"]
+                    becomes(hq, person, answers="fr:" + status,
+                            home="fr" if status == "active" else None)
+        states = {x["state"] for x in fr.ask("bulk.list", limit=100)["changes"]
+                  if x["kind"] == "merge"}
+        check(states == {"undone"}, states)
+        f.agree()
+        f.verify_all()
+
+
+def test_changes_during_the_merge():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        names = "Anna", "Bert", "Carl", "Dora", "Emil", "Fay", "Gus", "Hans"
+        anna, bert, carl, dora, emil, fay, gus, hans = (sign_up(hq, x, "fr") for x in names)
+        at_bert = answer(fr, bert, "active")
+        at_emil = answer(fr, emil, "active")
+        at_fay = answer(fr, fay, "active", "phone=5550101")
+        at_hans = answer(fr, hans, "active")
+        pairs = (anna, bert), (carl, dora), (emil, fay), (gus, hans)
+        for pair in pairs:
+            merge(hq, *pair)
+        has_links(fr, [anna, carl, emil, gus])
+
+        answer(fr, anna, "active", "expires=2099-12-31")
+        at_carl = answer(fr, carl, "active")
+        answer(fr, emil, "left")
+        payment = fr.add(name="Hans", expires="2098-12-31")["id"]
+        fr.ctl("members", "merge", at_hans, payment)
+        for pair in pairs:
+            undo(hq, *pair)
+        has_links(fr, [person for pair in pairs for person in pair])
+
+        # An edit stays with the member, but an applicant's answer with the name that was shown.
+        linked(fr, bert, id=at_bert, name="Bert", status="active", expires="2099-12-31")
+        linked(fr, anna, name="Anna", status="pending", expires=None)
+        linked(fr, carl, id=at_carl, name="Carl", status="active")
+        linked(fr, dora, name="Dora", status="pending")
+        linked(fr, emil, id=at_emil, status="left", phone=None)
+        linked(fr, fay, id=at_fay, name="Fay", status="active", phone="5550101")
+        # The secretary's own merge stays too.
+        linked(fr, hans, id=at_hans, name="Hans", status="active", expires="2098-12-31")
+        linked(fr, gus, name="Gus", status="pending")
+
+
+def test_of_two_equal_members_the_kept_record_keeps_the_id():
+    """The order of the ids must not matter, so there are several pairs of each kind."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        people = []
+        for number in range(32):
+            if number >= 16:
+                fr.add(name=f"Person{number}", email=f"person{number}@example.org")
+            people.append(sign_up(hq, f"Person{number}", "fr"))
+        ids = {person: answer(fr, person, "active") for person in people}
+        for keep, other in zip(people[::2], people[1::2]):
+            merge(hq, keep, other)
+        has_links(fr, people[::2])
+        check(set(rows(fr)) == {ids[keep] for keep in people[::2]}, rows(fr))
+
+
+def test_several_merges():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        anna, bert, carl = (sign_up(hq, name, "fr") for name in ("Anna", "Bert", "Carl"))
+        at_anna = answer(fr, anna, "active", "phone=5550100")
+        answer(fr, bert, "pending", "tags=board")
+        answer(fr, carl, "left", "mail=no")
+        before = rows(fr)
+
+        # The chapter follows the merges one by one, and then both at once.
+        for is_offline in False, True:
+            if is_offline:
+                fr.stop()
+            merge(hq, bert, anna)
+            if not is_offline:
+                has_links(fr, [bert, carl])
+            merge(hq, carl, bert)
+            if is_offline:
+                fr.start()
+            has_links(fr, [carl])
+            undo(hq, carl, bert)
+            has_links(fr, [bert, carl])
+            linked(fr, bert, id=at_anna, status="active", tags="board", mail=None)
+            undo(hq, bert, anna)
+            has_rows(fr, before)
+
+        # HQ corrects a merge into the wrong record while the chapter is offline.
+        merge(hq, bert, anna)
+        has_links(fr, [bert, carl])
+        fr.stop()
+        undo(hq, bert, anna)
+        merge(hq, carl, anna)
+        fr.start()
+        linked(fr, carl, id=at_anna, status="active", phone="5550100", tags=None)
+        linked(fr, bert, status="pending", phone=None, tags="board")
+
+
+def test_a_decline_outlasts_the_other_persons_application():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        anna = sign_up(hq, "Anna", "fr")
+        at_anna = answer(fr, anna, "left")
+        time.sleep(2.1)  # an answer is dated up to a second ahead
+        bert = sign_up(hq, "Bert", "fr")
+        linked(fr, bert)
+        before = rows(fr)
+        merge(hq, bert, anna)
+        linked(fr, bert, id=at_anna, name="Bert", status="pending")
+        undo(hq, bert, anna)
+        has_rows(fr, before)
+
+
+def test_the_kept_record_never_had_a_member():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        f.join("de")
+        anna, carl = sign_up(hq, "Anna", "fr"), sign_up(hq, "Carl", "fr")
+        at_anna, at_carl = answer(fr, anna, "active"), answer(fr, carl, "active")
+        bert, dora = (hq.add(name=name)["id"] for name in ("Bert", "Dora"))
+        merge(hq, bert, anna)
+        merge(hq, dora, carl)
+        becomes(hq, bert, answers="fr:active")
+        becomes(hq, dora, answers="fr:active")
+
+        # Only Bert still names the chapter after the undo, because this edit stays.
+        hq.ctl("members", "edit", bert, "applies_to=fr de")
+        undo(hq, bert, anna)
+        undo(hq, dora, carl)
+        has_links(fr, [anna, bert, carl])
+        linked(fr, anna, id=at_anna, name="Anna", status="active")
+        linked(fr, carl, id=at_carl, name="Carl", status="active")
+        becomes(hq, bert, answers="fr:pending")
+
+
+def test_erasure_after_the_undo():
+    """The chapter is offline, so it hears of the undo and of the erasure together."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        names = "Anna", "Bert", "Carl", "Dora", "Emil", "Fay"
+        anna, bert, carl, dora, emil, fay = (sign_up(hq, name, "fr") for name in names)
+        ids = {person: answer(fr, person, "active") for person in (bert, dora, fay)}
+        for pair in (anna, bert), (carl, dora), (emil, fay):
+            merge(hq, *pair)
+        has_links(fr, [anna, carl, emil])
+        fr.stop()
+        undo(hq, anna, bert)
+        undo(hq, carl, dora)
+        for person in anna, dora, fay:
+            hq.ctl("members", "erase", person, check=False)
+        fr.start()
+        has_links(fr, [bert, carl, emil])
+        linked(fr, bert, id=ids[bert], name="Bert", status="active")
+        linked(fr, carl, name="Carl", status="pending")
+        # Erasing a record that is still merged leaves the kept one alone.
+        linked(fr, emil, id=ids[fay], status="active")
+
+
+if __name__ == "__main__":
+    main(test_every_pair_of_answers, test_changes_during_the_merge,
+         test_of_two_equal_members_the_kept_record_keeps_the_id, test_several_merges,
+         test_a_decline_outlasts_the_other_persons_application,
+         test_the_kept_record_never_had_a_member, test_erasure_after_the_undo)
