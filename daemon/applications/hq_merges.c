@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* hq_merges.c - Keep a note for each link that has followed a merge, and revert it.
  *
- *   "relinked.ID" -> [first record, kept record, newest bulk change, answer, applied, dropped]
+ *   "relinked.ID.N" -> [former record, kept record, newest bulk change, newest history entry,
+ *                       answer, applied, dropped]
  *
- * Reverting goes back to the state before the member's first merge.  The next pass then follows
- * those merges again that still hold. */
+ * N falls as this chapter's sequence number rises, so that a member's newest note comes first.
+ * Reverting may separate more members than necessary.  The next pass then follows those merges
+ * again that still hold. */
 #include "daemon/applications/hq_merges.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
@@ -16,20 +18,26 @@
 #include "daemon/transfers/transfers.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/text_add.h"
 
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#define NOTE_SIZE_MAX (2 * ID_SIZE + 32)
+#define NOTE_SIZE_MAX (2 * ID_SIZE + 48)
+#define PREFIX_LENGTH (sizeof META_RELINKED - 1 + UUID_TEXT_SIZE)
 #define SEPARATIONS_PER_TURN 32
 
-/* All but `kept` describe the time before the member's first merge. */
+/* All but `kept` describe the time before the link followed. */
 struct note {
-    uint8_t first[ID_SIZE]; /* HQ's record that the member was linked to */
-    uint8_t kept[ID_SIZE];  /* the record that the link has followed to */
-    uint64_t bulk;          /* the number of the chapter's newest bulk change */
+    uint8_t former[ID_SIZE]; /* HQ's record that the member was linked to */
+    uint8_t kept[ID_SIZE];   /* the record that the link has followed to */
+    uint64_t bulk;           /* the number of the chapter's newest bulk change */
+    uint64_t history;        /* and that of its newest history entry */
     enum member_status answer;
     uint64_t applied_s;
     bool dropped;
@@ -58,12 +66,19 @@ static bool read_row(struct node *node, const uint8_t id[ID_SIZE], struct row *r
 
 /* --- the notes ---------------------------------------------------------------------------- */
 
-static void name_of(const uint8_t id[ID_SIZE], char out[META_NAME_SIZE])
+/* Write the part that the names of a member's notes share. */
+static void prefix_of(const uint8_t id[ID_SIZE], char out[META_NAME_SIZE])
 {
     char text[UUID_TEXT_SIZE];
 
     uuid_format(id, text);
-    (void)snprintf(out, META_NAME_SIZE, META_RELINKED "%s", text);
+    (void)snprintf(out, META_NAME_SIZE, META_RELINKED "%s.", text);
+}
+
+static bool member_of(const char *name, uint8_t out_id[ID_SIZE])
+{
+    return strlen(name) > PREFIX_LENGTH &&
+           uuid_parse(slice_of(name + strlen(META_RELINKED), UUID_TEXT_SIZE - 1), out_id);
 }
 
 static bool decode(struct slice value, struct note *note)
@@ -71,10 +86,11 @@ static bool decode(struct slice value, struct note *note)
     struct mp_reader reader;
 
     mp_reader_init(&reader, value);
-    mp_read_array_exact(&reader, 6);
-    mp_read_bin_exact(&reader, note->first, ID_SIZE);
+    mp_read_array_exact(&reader, 7);
+    mp_read_bin_exact(&reader, note->former, ID_SIZE);
     mp_read_bin_exact(&reader, note->kept, ID_SIZE);
     note->bulk = mp_read_uint(&reader, UINT64_MAX);
+    note->history = mp_read_uint(&reader, UINT64_MAX);
     note->answer = (enum member_status)mp_read_uint(&reader, MEMBER_STATUS_COUNT - 1);
     note->applied_s = mp_read_uint(&reader, UINT64_MAX);
     note->dropped = mp_read_bool(&reader);
@@ -87,10 +103,11 @@ static enum status put(struct store_txn *txn, const char *name, const struct not
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, 6);
-    mp_write_bin(&writer, note->first, ID_SIZE);
+    mp_write_array(&writer, 7);
+    mp_write_bin(&writer, note->former, ID_SIZE);
     mp_write_bin(&writer, note->kept, ID_SIZE);
     mp_write_uint(&writer, note->bulk);
+    mp_write_uint(&writer, note->history);
     mp_write_uint(&writer, note->answer);
     mp_write_uint(&writer, note->applied_s);
     mp_write_bool(&writer, note->dropped);
@@ -98,24 +115,12 @@ static enum status put(struct store_txn *txn, const char *name, const struct not
     return store_put_meta(txn, name, mp_writer_bytes(&writer));
 }
 
-static enum status forget(struct node *node, const uint8_t id[ID_SIZE])
-{
-    char name[META_NAME_SIZE];
-
-    name_of(id, name);
-    return turn_write(node) == NULL ? node->turn->error
-                                    : store_delete_meta(&node->turn->txn, name);
-}
-
 enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
                            const uint8_t kept[ID_SIZE])
 {
     char name[META_NAME_SIZE];
     struct store_txn *txn;
-    struct slice value;
-    struct note note;
     struct row row;
-    enum status status;
 
     if (!link_may_write(node))
         return REFUSED;
@@ -123,28 +128,54 @@ enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
         return node->turn->error;
     if (!read_row(node, id, &row))
         return OK;
-    name_of(id, name);
-    if ((status = store_get_meta(txn, name, &value)) != OK && status != NOT_FOUND)
-        return status;
-    if (status != OK || !decode(value, &note) || memcmp(note.kept, row.hq_id, ID_SIZE) != 0) {
-        note = (struct note){ .answer = row.answer,
-                              .applied_s = row.state.applied_s,
-                              .dropped = row.state.dropped };
-        memcpy(note.first, row.hq_id, ID_SIZE);
-        if ((status = store_get_meta_uint(txn, META_BULKS, &note.bulk)) != OK)
-            return status;
-    }
+    struct note note = { .answer = row.answer,
+                         .applied_s = row.state.applied_s,
+                         .dropped = row.state.dropped };
+    enum status status = store_get_meta_uint(txn, META_BULKS, &note.bulk);
+
+    if (status == OK)
+        status = store_last_history(txn, &note.history);
+    memcpy(note.former, row.hq_id, ID_SIZE);
     memcpy(note.kept, kept, ID_SIZE);
-    return put(txn, name, &note);
+    prefix_of(id, name);
+    text_add(name, sizeof name, "%020" PRIu64, UINT64_MAX - feeds_own_mark(node)->seq);
+    return status == OK ? put(txn, name, &note) : status;
 }
 
-bool hq_merges_has_followed(struct node *node, const uint8_t id[ID_SIZE])
+enum status hq_merges_follow(struct node *node, const uint8_t kept[ID_SIZE])
 {
+    const struct trail_stop record = trail_at("hq", kept);
+    struct merged_records merged; /* large, so only its count is set */
+    struct linked_member member;
+    char hq_id[UUID_TEXT_SIZE];
+    enum status status;
+
+    merged.count = 0;
+    status = merges_collect(node, &record, &merged);
+    for (size_t i = 0; i < merged.count && status == OK; i++) {
+        if (!hq_links_find(node, node->feeds->own, merged.list[i].member, &member) ||
+            !member.state.known || member.state.held)
+            continue;
+        uuid_format(kept, hq_id);
+        if ((status = hq_merges_note(node, member.id, kept)) == OK &&
+            (status = LINK_UPDATE(node, member.id, { HQ_ID_FIELD, hq_id },
+                                  { HQ_VERSION_FIELD, "" })) == OK)
+            status = hq_links_add(node, node->feeds->own, member.id, kept);
+    }
+    return status;
+}
+
+uint64_t hq_merges_followed_at(struct node *node, const uint8_t id[ID_SIZE])
+{
+    char prefix[META_NAME_SIZE];
     char name[META_NAME_SIZE];
     struct slice value;
 
-    name_of(id, name);
-    return turn_read(node) != NULL && store_get_meta(&node->turn->txn, name, &value) == OK;
+    prefix_of(id, prefix);
+    return turn_read(node) != NULL &&
+                   store_next_meta(&node->turn->txn, prefix, "", name, &value) == OK
+               ? UINT64_MAX - strtoull(name + PREFIX_LENGTH, NULL, 10)
+               : 0;
 }
 
 /* --- reverting ---------------------------------------------------------------------------- */
@@ -152,11 +183,11 @@ bool hq_merges_has_followed(struct node *node, const uint8_t id[ID_SIZE])
 /* A record that is merely missing from the copy of HQ's feed may still be merged. */
 static bool is_undone(struct node *node, const struct note *note)
 {
-    const struct linked_person first = link_facts_person(node, note->first);
+    const struct linked_person former = link_facts_person(node, note->former);
     const struct linked_person kept = link_facts_person(node, note->kept);
 
-    return memcmp(first.id, kept.id, ID_SIZE) != 0 &&
-           (first.status != MEMBER_NONE || first.removed || first.erased);
+    return memcmp(former.id, kept.id, ID_SIZE) != 0 &&
+           (former.status != MEMBER_NONE || former.removed || former.erased);
 }
 
 /* Check whether the member, or the one whom they are merged into, still has a link. */
@@ -224,47 +255,113 @@ static enum status ask_for_entry(struct node *node, const uint8_t id[ID_SIZE],
     return row->version != 0 ? LINK_UPDATE(node, id, { HQ_VERSION_FIELD, "" }) : OK;
 }
 
+/* Take HQ's former layer from the history, if that still has it.  HQ does not send one to a
+ * chapter that the record no longer names. */
+static void write_former_layer(struct node *node, const uint8_t id[ID_SIZE],
+                               const struct note *note, struct mp_writer *writer)
+{
+    struct store_history_entry stored;
+    struct history_entry entry;
+    struct layers layers;
+
+    if (store_next_history(&node->turn->txn, note->history, &stored) != OK ||
+        stored.number != note->history + 1 || !history_read(stored.value, &entry) ||
+        memcmp(entry.id, id, ID_SIZE) != 0)
+        return;
+    layers_read(entry.before, &layers);
+    for (size_t i = 0; i < layers.count; i++)
+        layers.fields[i] =
+            (struct layer_field){ .name = layers.fields[i].name, .shown = layers.fields[i].hq };
+    layers_write(&layers, writer);
+}
+
 static enum status relink(struct node *node, const uint8_t id[ID_SIZE], const struct note *note,
                           struct link_state state)
 {
+    CLEANUP(mp_writer_done) struct mp_writer layer = { 0 };
     char state_text[LINK_STATE_SIZE];
     char hq_id[UUID_TEXT_SIZE];
 
+    mp_writer_init_heap(&layer, LAYERS_SIZE_MAX);
+    write_former_layer(node, id, note, &layer);
+    if (layer.status != OK)
+        return layer.status;
     state.applied_s = note->applied_s;
     state.dropped = note->dropped;
-    uuid_format(note->first, hq_id);
+    uuid_format(note->former, hq_id);
     node->linked->ask_again = true;
-    const enum status status =
-        LINK_UPDATE(node, id, { LINK_STATE_FIELD, link_state_format(state, state_text) },
-                    { HQ_ID_FIELD, hq_id }, { HQ_VERSION_FIELD, "" });
+    const enum status status = link_write(
+        node, id, (struct write_op){ .source = FROM_LINK, .hq_layer = mp_writer_bytes(&layer) },
+        (struct link_field[]){ { LINK_STATE_FIELD, link_state_format(state, state_text) },
+                               { HQ_ID_FIELD, hq_id },
+                               { HQ_VERSION_FIELD, "" },
+                               { 0 } });
 
-    return status == OK ? hq_links_add(node, node->feeds->own, id, note->first) : status;
+    return status == OK ? hq_links_add(node, node->feeds->own, id, note->former) : status;
 }
 
-/* Take the next step for a member whose merge is undone.  Return AGAIN if a member has come
- * back, whom the index must read first. */
+/* The other person's application may have reopened the answer for the kept record.  HQ then
+ * sends that record's own time. */
+static enum status forget_application(struct node *node, const struct note *note)
+{
+    char state_text[LINK_STATE_SIZE];
+    struct linked_member kept;
+
+    if (!hq_links_find(node, node->feeds->own, note->kept, &kept) || !kept.state.known)
+        return OK;
+    kept.state.applied_s = 0;
+    return LINK_UPDATE(node, kept.id,
+                       { LINK_STATE_FIELD, link_state_format(kept.state, state_text) },
+                       { HQ_VERSION_FIELD, "" });
+}
+
+/* What has become of a note. */
+enum outcome { NOTE_HOLDS, NOTE_SEPARATED, NOTE_WAITS, NOTE_DONE };
+
+/* Take the next step for a member whose merge is undone. */
 static enum status revert(struct node *node, const uint8_t id[ID_SIZE], const struct note *note,
-                          const struct applicants_message *answer, bool *out_waits)
+                          const struct applicants_message *answer, enum outcome *out)
 {
     enum status status = link_may_write(node) ? separate(node, id, note->bulk) : REFUSED;
     struct row row;
 
+    *out = NOTE_SEPARATED;
     if (status != NOT_FOUND)
-        return status == OK ? AGAIN : status;
+        return status;
+    *out = NOTE_DONE;
     if (!read_row(node, id, &row) || memcmp(row.hq_id, note->kept, ID_SIZE) != 0 ||
         is_answered_since(note, &row))
-        return forget(node, id);
+        return OK;
     if (awaits_entry(node, id, &row, answer)) {
-        *out_waits = true;
+        *out = NOTE_WAITS;
         return ask_for_entry(node, id, &row);
     }
     status = relink(node, id, note, row.state);
-    return status == OK ? forget(node, id) : status;
+    return status == OK ? forget_application(node, note) : status;
 }
 
+static enum status judge(struct node *node, const char *name, struct slice value,
+                         const struct applicants_message *answer, enum outcome *out)
+{
+    enum status status = OK;
+    uint8_t id[ID_SIZE];
+    struct note note;
+
+    *out = member_of(name, id) && decode(value, &note) && is_needed(node, id) ? NOTE_HOLDS
+                                                                              : NOTE_DONE;
+    if (*out == NOTE_HOLDS && is_undone(node, &note))
+        status = revert(node, id, &note, answer, out);
+    if (status != OK || *out != NOTE_DONE)
+        return status;
+    return turn_write(node) == NULL ? node->turn->error
+                                    : store_delete_meta(&node->turn->txn, name);
+}
+
+/* Return AGAIN if a member has come back, whom the index must read first. */
 static enum status revert_all(struct node *node, const struct applicants_message *answer)
 {
     char name[META_NAME_SIZE] = "";
+    char newer[META_NAME_SIZE] = ""; /* a note that stays, and covers the member's older ones */
     unsigned separated = 0;
     bool waits = false;
     struct slice value;
@@ -274,17 +371,17 @@ static enum status revert_all(struct node *node, const struct applicants_message
         return node->turn->error;
     while ((status = store_next_meta(&node->turn->txn, META_RELINKED, name, name, &value)) ==
            OK) {
-        uint8_t id[ID_SIZE];
-        struct note note;
+        enum outcome outcome;
 
-        if (!uuid_parse(slice_of_text(name + strlen(META_RELINKED)), id))
+        if (strncmp(name, newer, PREFIX_LENGTH) == 0)
             continue;
-        if (!decode(value, &note) || !is_needed(node, id))
-            status = forget(node, id);
-        else if (is_undone(node, &note))
-            status = revert(node, id, &note, answer, &waits);
-        if (status != OK && (status != AGAIN || ++separated == SEPARATIONS_PER_TURN))
+        if ((status = judge(node, name, value, answer, &outcome)) != OK)
             return status;
+        if (outcome == NOTE_SEPARATED && ++separated == SEPARATIONS_PER_TURN)
+            return AGAIN;
+        if (outcome != NOTE_DONE)
+            memcpy(newer, name, sizeof newer);
+        waits |= outcome == NOTE_WAITS;
     }
     if (status != NOT_FOUND)
         return status;
@@ -309,4 +406,14 @@ enum status hq_merges_revert(struct node *node)
 enum status hq_merges_release(struct node *node, const struct applicants_message *answer)
 {
     return node->hq_links->merges_wait ? revert_all(node, answer) : OK;
+}
+
+bool hq_merges_will_return(struct node *node, const uint8_t hq_id[ID_SIZE])
+{
+    uint8_t id[ID_SIZE];
+
+    if (!node->hq_links->merges_wait)
+        return false;
+    application_member_id(hq_id, node->self->code, id);
+    return hq_merges_followed_at(node, id) != 0;
 }

@@ -15,8 +15,11 @@ struct node;
  * REFUSED if members may not change now. */
 enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
                            const uint8_t kept[ID_SIZE]) MUST_CHECK;
-/* Check whether this member has such a note. */
-bool hq_merges_has_followed(struct node *node, const uint8_t id[ID_SIZE]);
+/* Let the links of the records that were merged into `kept` follow now, so that its entry adds
+ * no applicant.  That applicant would come back if HQ undid the merge. */
+enum status hq_merges_follow(struct node *node, const uint8_t kept[ID_SIZE]) MUST_CHECK;
+/* Return this chapter's sequence number when the member's link last followed, or 0. */
+uint64_t hq_merges_followed_at(struct node *node, const uint8_t id[ID_SIZE]);
 /* Revert the merges that HQ has undone.  Return AGAIN if more remains, and REFUSED if members
  * may not change now. */
 enum status hq_merges_revert(struct node *node) MUST_CHECK;
@@ -24,5 +27,7 @@ enum status hq_merges_revert(struct node *node) MUST_CHECK;
  * write the answer in the same turn. */
 enum status hq_merges_release(struct node *node,
                               const struct applicants_message *answer) MUST_CHECK;
+/* Check whether such a member is this person's, who then needs no new applicant. */
+bool hq_merges_will_return(struct node *node, const uint8_t hq_id[ID_SIZE]);
 
 #endif

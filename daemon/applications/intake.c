@@ -234,10 +234,17 @@ static enum status take(struct node *node, const struct arrival *arrival, bool *
         return OK;
     if (arrival->has_key)
         return take_unlinked(node, arrival);
-    if (!hq_links_find(node, node->feeds->own, entry->hq_id, &member))
-        return arrival->has_layer && person.status == MEMBER_ACTIVE
-                   ? take_unlinked(node, arrival)
-                   : OK;
+    if (!hq_links_find(node, node->feeds->own, entry->hq_id, &member)) {
+        if (!arrival->has_layer || person.status != MEMBER_ACTIVE ||
+            hq_merges_will_return(node, entry->hq_id))
+            return OK;
+        const enum status status = hq_merges_follow(node, entry->hq_id);
+
+        if (status != OK)
+            return status;
+        if (!hq_links_find(node, node->feeds->own, entry->hq_id, &member))
+            return take_unlinked(node, arrival);
+    }
     /* A restore loses a count that is not signed yet, and the chapter then counts again. */
     const bool owes_tally = node->day_start->last < calendar_of(node)->newest;
     const bool is_home =

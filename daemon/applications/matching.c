@@ -99,9 +99,7 @@ static bool gives_way(struct node *node, const struct linked_member *other,
         merge_rule_answer_rank(member->status) != merge_rule_answer_rank(other->status))
         return merge_rule_answer_rank(member->status) > merge_rule_answer_rank(other->status);
     /* If HQ undoes its merge, later edits then stay with the person whose name was shown. */
-    if (hq_merges_has_followed(node, member->id) != hq_merges_has_followed(node, other->id))
-        return hq_merges_has_followed(node, other->id);
-    return is_listed;
+    return hq_merges_followed_at(node, other->id) > hq_merges_followed_at(node, member->id);
 }
 
 /* Before the upgrade, only the operator could have kept two such rows apart. */
@@ -155,7 +153,8 @@ static enum status ask_if_similar(struct node *node, const struct linked_member 
     return reviews_forget(node, member->id, NULL);
 }
 
-/* Find the person's former row, which a merge that HQ has undone led to another record. */
+/* Find the person's former row, which a merge that HQ has undone led to another record.
+ * hq_merges.h has no note of that after a restore or an upgrade. */
 static bool find_former(struct node *node, const struct linked_member *member,
                         const uint8_t hq_id[ID_SIZE], uint8_t id[ID_SIZE])
 {
@@ -196,8 +195,14 @@ enum status matching_follow(struct node *node, const struct linked_member *membe
     mp_writer_init_heap(&fields, LAYERS_SIZE_MAX);
     if ((status = history_shown_fields(values, &fields)) != OK)
         return status;
-    if (is_linked && find_former(node, member, hq_id, other.id))
+    /* Only an applicant who could not get the derived id has a former row.  For others, the
+     * search would find the row of someone who was merged into them by mistake. */
+    if (is_linked && member->matched && member->status == MEMBER_PENDING &&
+        find_former(node, member, hq_id, other.id))
         return unite(node, other.id, member->id);
+    /* Until HQ has sent its layer, the row may show the name of a former link. */
+    if (is_linked && member->version == 0)
+        return OK;
     member_index_search(node, BY_PERSON, mp_writer_bytes(&fields), &search);
     if ((status = matching_find(&search, is_linked, other.id)) != NOT_FOUND)
         return status == OK && !was_kept_apart(node, member, other.id)
