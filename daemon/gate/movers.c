@@ -37,8 +37,14 @@ enum status movers_note(struct node *node, const struct write_op *op)
                    : OK;
     if (!transfers && op->recovered == NULL && !has_departed(node, op->id))
         return gone_forget(node, op->id, scratch->old);
-    const enum status status = gone_note(node, op->id, scratch->old, transfers);
+    struct chapter_view room;
+    const struct slice *own = history_chapter_view(scratch->old, &room);
+    /* The chapter's list has its own name and address for a linked member. */
+    const bool is_listed = own != scratch->old && history_text(own, "name").size != 0;
+    enum status status = gone_note(node, op->id, scratch->old, transfers);
 
+    if (status == OK && is_listed)
+        status = gone_note(node, op->id, own, transfers);
     return status == OK ? store_delete_meta(&node->turn->txn, META_GONE_READ) : status;
 }
 
