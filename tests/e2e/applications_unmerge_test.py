@@ -2,6 +2,7 @@
 """When HQ undoes a merge, each person gets their own member back at the chapter."""
 
 import itertools
+import os
 import time
 
 from applying import becomes, linked, members, sign_up
@@ -27,14 +28,20 @@ def has_rows(chapter, expected):
 
 
 def has_links(chapter, people):
-    wait_until(lambda: sorted(m["hq_id"] for m in members(chapter)) == sorted(people), MENDED,
-               "each person has one member")
+    wait_until(lambda: sorted(m.get("hq_id", "") for m in members(chapter)) == sorted(people),
+               MENDED, "each person has one member")
 
 
 def answer(chapter, person, status, *fields):
     member = linked(chapter, person)["id"]
     chapter.ctl("members", "edit", member, "status=" + status, *fields)
     return member
+
+
+def settle(hq, chapter):
+    """Wait until the chapter has had HQ's entries for all earlier changes."""
+    last = sign_up(hq, f"Last {time.monotonic_ns()}", chapter.code)
+    chapter.ctl("members", "remove", linked(chapter, last)["id"])
 
 
 def merge(hq, keep, other):
@@ -142,7 +149,7 @@ def test_of_two_equal_members_the_kept_record_keeps_the_id():
 def test_several_merges():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr")
-        anna, bert, carl = (sign_up(hq, name, "fr") for name in ("Anna", "Bert", "Carl"))
+        carl, bert, anna = (sign_up(hq, name, "fr") for name in ("Carl", "Bert", "Anna"))
         at_anna = answer(fr, anna, "active", "phone=5550100")
         answer(fr, bert, "pending", "tags=board")
         answer(fr, carl, "left", "mail=no")
@@ -175,20 +182,87 @@ def test_several_merges():
         linked(fr, carl, id=at_anna, status="active", phone="5550100", tags=None)
         linked(fr, bert, status="pending", phone=None, tags="board")
 
+        # Anna's member has had the links of the others, but is not their former member.
+        undo(hq, carl, anna)
+        has_rows(fr, before)
+        hq.ctl("members", "edit", anna, "applies_to=none")
+        linked(fr, anna, id=at_anna, status="left")
+        hq.ctl("members", "remove", carl)  # the chapter then compares all its members
+        linked(fr, carl, hq_link="ended")
+        has_links(fr, [anna, bert, carl])
+
+
+def test_an_earlier_merge_stays():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        anna, twin, bert = (sign_up(hq, name, "fr") for name in ("Anna", "Anna B", "Bert"))
+        at_anna = answer(fr, twin, "left")
+        linked(fr, bert)
+        merge(hq, anna, twin)
+        has_links(fr, [anna, bert])
+        check(answer(fr, anna, "active") == at_anna, "the declined member is kept")
+        linked(fr, anna, name="Anna")
+        before = rows(fr)
+        merge(hq, bert, anna)
+        has_links(fr, [bert])
+        undo(hq, bert, anna)
+        has_rows(fr, before)
+
+
+def test_the_chapters_list_does_not_add_a_merged_member_again():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        path = os.path.join(f.dir, "fr.csv")
+        with open(path, "w", encoding="utf-8") as file:
+            file.write("external_id,name,email\n1,Anna,anna@example.org\n2,Bert,bert@example.org\n")
+        fr.ctl("import", "--apply", path)
+        anna, bert = sign_up(hq, "Anna", "fr"), sign_up(hq, "Bert", "fr")
+        has_links(fr, [anna, bert])
+        hq.ctl("members", "edit", bert, "name=Hubert Berg", "email=berg@example.org")
+        linked(fr, bert, name="Hubert Berg")
+        before = rows(fr)
+        merge(hq, anna, bert)
+        has_links(fr, [anna])
+        fr.ctl("import", "--apply", path, check=False)
+        check(len(members(fr)) == 1, members(fr))
+        undo(hq, anna, bert)
+        has_rows(fr, before)
+
 
 def test_a_decline_outlasts_the_other_persons_application():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr")
         anna = sign_up(hq, "Anna", "fr")
-        at_anna = answer(fr, anna, "left")
+        answer(fr, anna, "left")
         time.sleep(2.1)  # an answer is dated up to a second ahead
         bert = sign_up(hq, "Bert", "fr")
         linked(fr, bert)
         before = rows(fr)
+        for keep, other in (bert, anna), (anna, bert):
+            merge(hq, keep, other)
+            has_links(fr, [keep])
+            linked(fr, keep, status="pending")
+            undo(hq, keep, other)
+            has_rows(fr, before)
+            settle(hq, fr)
+            has_rows(fr, before)
+
+
+def test_a_former_member_gets_their_name_back():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        anna = sign_up(hq, "Anna", "fr", expires="2098-12-31")
+        at_anna = answer(fr, anna, "active")
+        hq.ctl("members", "edit", anna, "applies_to=none")
+        linked(fr, anna, status="left")
+        fr.stop()
+        bert = sign_up(hq, "Bert", "fr")
         merge(hq, bert, anna)
-        linked(fr, bert, id=at_anna, name="Bert", status="pending")
+        fr.start()
+        linked(fr, bert, id=at_anna, name="Bert", status="active")
         undo(hq, bert, anna)
-        has_rows(fr, before)
+        linked(fr, bert, name="Bert", status="pending")
+        linked(fr, anna, id=at_anna, name="Anna", email="anna@example.org", status="left")
 
 
 def test_the_kept_record_never_had_a_member():
@@ -210,7 +284,55 @@ def test_the_kept_record_never_had_a_member():
         has_links(fr, [anna, bert, carl])
         linked(fr, anna, id=at_anna, name="Anna", status="active")
         linked(fr, carl, id=at_carl, name="Carl", status="active")
-        becomes(hq, bert, answers="fr:pending")
+        becomes(hq, bert, answers="fr:pending de:pending")
+
+
+def test_the_kept_record_never_applied():
+    """The chapter may get HQ's entry before or after it has seen the merge in HQ's feed."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        pairs = [(hq.add(name=f"Kept{number}")["id"], sign_up(hq, f"Other{number}", "fr"))
+                 for number in range(8)]
+        for (_, other), status in zip(pairs, ANSWERS * 2):
+            answer(fr, other, status)
+        before = rows(fr)
+        for keep, other in pairs:
+            merge(hq, keep, other)
+            linked(fr, keep)
+        has_links(fr, [keep for keep, _ in pairs])
+        for pair in pairs:
+            undo(hq, *pair)
+        has_rows(fr, before)
+
+        # An approval in the meantime is not lost with the kept record's application.
+        keep, other = pairs[0]
+        merge(hq, keep, other)
+        member = answer(fr, keep, "active")
+        undo(hq, keep, other)
+        linked(fr, other, id=member, status="active")
+
+
+def test_the_chapter_has_entered_the_kept_person():
+    """That member gets a link only through the merge, and stays a member after the undo."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        pairs = []
+        for number, status in enumerate(ANSWERS):
+            person = {"name": f"Kept{number}", "email": f"kept{number}@example.org"}
+            fr.add(**person, expires="2098-12-31")
+            pairs.append((hq.add(**person)["id"], sign_up(hq, f"Other{number}", "fr")))
+            answer(fr, pairs[-1][1], status, "phone=5550100")
+        before = rows(fr)
+        for pair in pairs:
+            merge(hq, *pair)
+        has_links(fr, [keep for keep, _ in pairs])
+        for pair in pairs:
+            undo(hq, *pair)
+        has_rows(fr, before)
+        fr.stop()
+        fr.start()
+        settle(hq, fr)
+        has_rows(fr, before)
 
 
 def test_erasure_after_the_undo():
@@ -239,5 +361,8 @@ def test_erasure_after_the_undo():
 if __name__ == "__main__":
     main(test_every_pair_of_answers, test_changes_during_the_merge,
          test_of_two_equal_members_the_kept_record_keeps_the_id, test_several_merges,
+         test_an_earlier_merge_stays, test_the_chapters_list_does_not_add_a_merged_member_again,
          test_a_decline_outlasts_the_other_persons_application,
-         test_the_kept_record_never_had_a_member, test_erasure_after_the_undo)
+         test_a_former_member_gets_their_name_back,
+         test_the_kept_record_never_had_a_member, test_the_kept_record_never_applied,
+         test_the_chapter_has_entered_the_kept_person, test_erasure_after_the_undo)
