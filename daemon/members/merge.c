@@ -332,7 +332,7 @@ enum status merge_undo_last(struct node *node, const uint8_t keep[ID_SIZE], uint
                             const char *who)
 {
     CLEANUP(undo_done) struct undo undo = { .who = who, .visit = ignore_left };
-    struct write_result result;
+    struct write_result result = { .status = OK };
     uint8_t other[ID_SIZE];
     enum status status;
 
