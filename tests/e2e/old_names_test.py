@@ -12,7 +12,7 @@ from federation import MENDED, Federation, check, main, wait_until
 from import_classes_test import codes, give, listed, stored
 from mirror_test import mirror, named, roster, text_of
 from page_server import page_of
-from restores import go_back, recover, save
+from restores import alarm, go_back, recover, save
 
 
 def names_by_day(folder):
@@ -84,6 +84,8 @@ def test_the_alarms_of_a_restore():
                                            "erased-again": ("fields-lost", 1),
                                            "erased-unknown": ("fields-lost", None)},
                    MENDED, "the old codes")
+        # The audit adds this alarm a moment later, which would change the number.
+        wait_until(lambda: alarm(hq, "member-nameless"), MENDED, "the audit has run")
         check_shown_once(hq, len(hq.status()["alarms"]) - 3)
         with api_of(hq) as api:
             check("names-lost" in codes(api.get("/status"), "alarms"), "the API lacks the code")
