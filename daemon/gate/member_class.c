@@ -68,6 +68,20 @@ static bool awaits_answer(struct write_scratch *scratch)
            application_is_unanswered(fields_edit(scratch, ANSWERS_FIELD).text, named.codes[0]);
 }
 
+/* Check whether the first named chapter has approved the person, who has not left it since. */
+static bool is_approved(struct write_scratch *scratch)
+{
+    struct applies_to named;
+
+    if (applies_to_parse(fields_edit(scratch, APPLIES_TO_FIELD).text, &named) != OK ||
+        named.count == 0)
+        return false;
+    const enum member_status answer = member_status_of(
+        application_answer(fields_edit(scratch, ANSWERS_FIELD).text, named.codes[0]));
+
+    return answer == MEMBER_ACTIVE || answer == MEMBER_LAPSED || answer == MEMBER_SUSPENDED;
+}
+
 static bool mentions(struct slice decided, const char *word)
 {
     return decided.size != 0 && memmem(decided.data, decided.size, word, strlen(word)) != NULL;
@@ -95,7 +109,8 @@ void member_class_note_decision(struct node *node, const struct write_op *op)
         return;
     const bool is_new = !fields_is_present(scratch);
 
-    if (!is_new && takes_value_away(scratch)) {
+    /* A separated record loses its answers, so the old approval would look like a new one. */
+    if (is_new ? op->separates && is_approved(scratch) : takes_value_away(scratch)) {
         add_decision(scratch, true, true);
         return;
     }

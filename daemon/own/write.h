@@ -105,8 +105,9 @@ enum write_source {
 struct write_op {
     enum write_source source;
     bool remove;
-    bool again; /* allow a put even if it matches an erased or moved person */
-    bool trial; /* only validate the change, without making it */
+    bool again;     /* allow a put even if it matches an erased or moved person */
+    bool trial;     /* only validate the change, without making it */
+    bool separates; /* the put brings back a record that was merged away */
     enum record_age age;
     bool has_id;
     uint8_t id[ID_SIZE];

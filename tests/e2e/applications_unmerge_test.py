@@ -5,7 +5,7 @@ import itertools
 import os
 import time
 
-from applying import becomes, linked, members, sign_up
+from applying import becomes, linked, members, record, sign_up
 from federation import MENDED, Federation, check, main, wait_until
 
 ANSWERS = "pending", "active", "left", "suspended"
@@ -335,6 +335,61 @@ def test_the_chapter_has_entered_the_kept_person():
         has_rows(fr, before)
 
 
+def terms(hq, person, status="active"):
+    becomes(hq, person, answers="fr:" + status)
+    found = record(hq, person)
+    return found["kind"], found.get("member_class")
+
+
+def test_the_kept_person_gets_their_own_class():
+    """HQ takes the class and the kind from the first answer as if there had been no merge."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=no-vote", "regular=vote")
+        # The other person has a class, a kind, or HQ's statement that they have neither.
+        others = [sign_up(hq, "Student", "fr", member_class="student"),
+                  sign_up(hq, "Firm", "fr", kind="organization"),
+                  sign_up(hq, "Plain", "fr", kind="individual"),
+                  sign_up(hq, "Second Student", "fr", member_class="student")]
+        hq.ctl("members", "edit", others[2], "member_class=")
+        kept = [sign_up(hq, name, "fr") for name in ("Anna", "Bert", "Carl")]
+        kept.append(sign_up(hq, "Dora", "fr", kind="individual"))
+        has_links(fr, kept + others)
+        for pair in zip(kept, others):
+            merge(hq, *pair)
+        has_links(fr, kept)
+        for pair in zip(kept, others):
+            undo(hq, *pair)
+        has_links(fr, kept + others)
+        for person in kept:
+            answer(fr, person, "active", "member_class=regular", "kind=affiliate")
+        found = [terms(hq, person) for person in kept]
+        check(found == [("affiliate", "regular")] * 3 + [("individual", "regular")], found)
+
+
+def test_the_undo_is_no_first_answer():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=no-vote", "regular=vote")
+        anna, bert, carl, dora = (sign_up(hq, x, "fr") for x in ("Anna", "Bert", "Carl", "Dora"))
+        for person, status in (anna, "active"), (bert, "active"), (carl, "active"), (dora, "left"):
+            answer(fr, person, status)
+            terms(hq, person, status)
+        answer(fr, bert, "active", "member_class=student", "kind=organization")
+        for pair in (anna, bert), (carl, dora):
+            merge(hq, *pair)
+        has_links(fr, [anna, carl])
+        for pair in (anna, bert), (carl, dora):
+            undo(hq, *pair)
+        check(terms(hq, bert) == ("individual", None), record(hq, bert))
+
+        # Someone who was declined has their approval still to come.
+        answer(fr, dora, "pending")
+        terms(hq, dora, "pending")
+        answer(fr, dora, "active", "member_class=student")
+        check(terms(hq, dora) == ("individual", "student"), record(hq, dora))
+
+
 def test_erasure_after_the_undo():
     """The chapter is offline, so it hears of the undo and of the erasure together."""
     with Federation() as f:
@@ -365,4 +420,5 @@ if __name__ == "__main__":
          test_a_decline_outlasts_the_other_persons_application,
          test_a_former_member_gets_their_name_back,
          test_the_kept_record_never_had_a_member, test_the_kept_record_never_applied,
-         test_the_chapter_has_entered_the_kept_person, test_erasure_after_the_undo)
+         test_the_chapter_has_entered_the_kept_person, test_the_kept_person_gets_their_own_class,
+         test_the_undo_is_no_first_answer, test_erasure_after_the_undo)
