@@ -387,6 +387,20 @@ static bool is_present(struct node *node, const struct trail_stop *stop, bool *o
     return true;
 }
 
+/* After a merge at HQ, the member whom an application made may have become someone else's. */
+static bool is_someone_elses(struct node *node, const struct trail_stop *made)
+{
+    enum erased_how erased = ERASED_NOT;
+    uint8_t hq_id[ID_SIZE];
+    struct change row;
+
+    return typed_records_get(node, feeds_find(node, made->chapter), RECORD_MEMBER, made->member,
+                             &row) &&
+           uuid_parse(mp_map_text(row.value[TIER_HQ], HQ_ID_FIELD), hq_id) &&
+           erased_find(node, ERASED_ID, slice_of(hq_id, ID_SIZE), &erased) == OK &&
+           erased == ERASED_NOT;
+}
+
 /* Report how far a chapter has got with the member whom an application made (R29.10). */
 static void add_applicant(const struct remains_search *search, uint32_t feed,
                           const struct trail_stop *made, bool has_matched)
@@ -402,6 +416,8 @@ static void add_applicant(const struct remains_search *search, uint32_t feed,
     size_t stops = 0;
     bool is_listed = false;
 
+    if (is_someone_elses(node, made))
+        return;
     if (is_present(node, made, &is_listed) && is_listed) {
         add_kept(search, made);
         return;
