@@ -10,11 +10,14 @@
 #include "daemon/applications/hq_merges.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/erasure/erase.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/merges.h"
+#include "daemon/members/borrowed.h"
 #include "daemon/members/merge.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
@@ -329,15 +332,19 @@ static enum status revert(struct node *node, const uint8_t id[ID_SIZE], const st
     if (status != NOT_FOUND)
         return status;
     *out = NOTE_DONE;
-    if (!read_row(node, id, &row) || memcmp(row.hq_id, note->kept, ID_SIZE) != 0 ||
-        is_answered_since(note, &row))
+    if (!read_row(node, id, &row) || memcmp(row.hq_id, note->kept, ID_SIZE) != 0)
         return OK;
+    if (is_answered_since(note, &row)) /* the member began as the other person's */
+        return borrowed_note(node, id, note->former, 1);
     if (awaits_entry(node, id, &row, answer)) {
         *out = NOTE_WAITS;
         return ask_for_entry(node, id, &row);
     }
-    status = relink(node, id, note, row.state);
-    return status == OK ? forget_application(node, note) : status;
+    /* The entry that followed the merge has the member's own values. */
+    if ((status = relink(node, id, note, row.state)) != OK ||
+        (status = borrowed_note(node, id, note->kept, note->history + 2)) != OK)
+        return status;
+    return forget_application(node, note);
 }
 
 static enum status judge(struct node *node, const char *name, struct slice value,
@@ -389,6 +396,14 @@ static enum status revert_all(struct node *node, const struct applicants_message
     return separated != 0 ? AGAIN : OK;
 }
 
+/* HQ may erase someone who has no member here, so that no other erasure would start a pass. */
+static enum status purge_borrowed(struct node *node)
+{
+    if (node->erased->purge_from != 0 || !borrowed_is_due(node))
+        return OK;
+    return turn_write(node) == NULL ? node->turn->error : erase_purge_again(node);
+}
+
 enum status hq_merges_revert(struct node *node)
 {
     const struct feed_mark *hq = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
@@ -396,7 +411,7 @@ enum status hq_merges_revert(struct node *node)
     enum status status = OK;
 
     if ((links->merges_epoch != hq->epoch || links->merges_seq != hq->seq) &&
-        (status = revert_all(node, NULL)) == OK) {
+        (status = revert_all(node, NULL)) == OK && (status = purge_borrowed(node)) == OK) {
         links->merges_epoch = hq->epoch;
         links->merges_seq = hq->seq;
     }

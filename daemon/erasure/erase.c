@@ -11,6 +11,7 @@
 #include "daemon/gate/membership.h"
 #include "daemon/gate/merges.h"
 #include "daemon/gate/trail.h"
+#include "daemon/members/borrowed.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
@@ -281,7 +282,8 @@ static enum status continue_pass(struct node *node)
     }
     erased->pass.past_history = true;
     if (status != OK || (status = rolls_forget_erased(node, erased->pass.roll)) != OK ||
-        (status = reviews_forget_erased(node, PURGE_ROWS, erased->pass.review)) != OK)
+        (status = reviews_forget_erased(node, PURGE_ROWS, erased->pass.review)) != OK ||
+        (status = borrowed_forget_erased(node, PURGE_ROWS)) != OK)
         return status;
     /* Before version 1.5.0, the report listed ids. */
     return restored_get(node).time_s == 0 ? OK : restored_put(node, restored_get(node));

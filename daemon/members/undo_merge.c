@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* undo_merge.c - Put each hidden field back together with the fields that it describes. */
+/* undo_merge.c - Put the hidden fields back, and note whose values the history has. */
 #include "daemon/members/undo_merge.h"
 #include "daemon/gate/gate.h"
+#include "daemon/members/borrowed.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
 #include "proto/members/application.h"
 #include "proto/members/classes.h"
 
@@ -65,8 +67,25 @@ static enum status put_hidden_back(struct node *node, const struct history_entry
     return writer.status == OK ? gate_apply(node, &op, who, &result) : writer.status;
 }
 
-enum status undo_merge_finish(struct node *node, const struct undo *undo,
-                              const struct history_entry *change)
+/* A merge has two marks: that of the other record's removal, and that of the edit. */
+static enum status note_borrowed(struct node *node, const struct import *merge,
+                                 const uint8_t keep[ID_SIZE])
 {
-    return put_hidden_back(node, change, undo->who);
+    struct store_history_entry stored;
+    struct history_entry removal;
+    const enum status status = store_next_history(&node->turn->txn, merge->first - 1, &stored);
+
+    if (status != OK)
+        return status;
+    return history_read_head(stored.value, &removal)
+               ? borrowed_note(node, keep, removal.id, merge->last)
+               : STORE_DAMAGED;
+}
+
+enum status undo_merge_finish(struct node *node, const struct import *merge,
+                              const struct history_entry *change, const char *who)
+{
+    const enum status status = put_hidden_back(node, change, who);
+
+    return status == OK ? note_borrowed(node, merge, change->id) : status;
 }

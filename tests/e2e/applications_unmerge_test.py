@@ -6,7 +6,8 @@ import os
 import time
 
 from applying import becomes, linked, members, record, sign_up
-from federation import MENDED, Federation, check, main, wait_until
+from erase_reach_test import holders, when_done
+from federation import CLEARED, MENDED, Federation, check, main, wait_until
 
 ANSWERS = "pending", "active", "left", "suspended"
 COMPARED = "hq_id", "name", "email", "status", "phone", "tags", "expires", "mail"
@@ -413,6 +414,66 @@ def test_erasure_after_the_undo():
         linked(fr, emil, id=ids[fay], status="active")
 
 
+def check_erased(f, person, stays):
+    """Erase the person called Quennevat.  No file may keep the name, and Anna's member stays."""
+    check(holders(f), "the test is void")
+    check(when_done(f.hq, person)["clean"], "the report has an exception")
+    wait_until(lambda: not holders(f, person), CLEARED, "no file holds the person")
+    linked(f.nodes["fr"], stays, name="Anna", status="active")
+
+
+def test_the_history_loses_an_erased_persons_name():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        anna = sign_up(hq, "Anna", "fr")
+        at_anna = answer(fr, anna, "active", "phone=5550100")
+        answer(fr, anna, "active", "phone=5550101")
+        # The second person has no member, so the chapter itself has nobody to erase.
+        for name, fields in ("Odile Quennevat", {"applies_to": "fr"}), ("Yves Quennevat", {}):
+            other = hq.add(name=name, **fields)["id"]
+            if fields:
+                linked(fr, other)
+            merge(hq, other, anna)
+            linked(fr, other, id=at_anna, name=name)
+            undo(hq, other, anna)
+            linked(fr, anna, id=at_anna, name="Anna")
+            check_erased(f, other, anna)
+        check("5550100" in fr.ctl("members", "history", at_anna)[1], "earlier entries stay")
+
+
+def test_the_history_loses_an_erased_persons_details():
+    """The chapter is offline, so it hears of the undo and of the erasure together."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        anna = sign_up(hq, "Anna", "fr")
+        other = sign_up(hq, "Odile Quennevat", "fr", notes="Ask Quennevat at HQ")
+        answer(fr, anna, "active")
+        answer(fr, other, "pending", "notes=Ask Quennevat")
+        merge(hq, anna, other)
+        linked(fr, anna, notes="Ask Quennevat")
+        fr.stop()
+        undo(hq, anna, other)
+        hq.ctl("members", "erase", other, check=False)
+        fr.start()
+        check_erased(f, other, anna)
+
+
+def test_the_history_loses_the_erased_applicant_whom_a_member_began_as():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        other = sign_up(hq, "Odile Quennevat", "fr")
+        member = linked(fr, other)["id"]
+        fr.stop()
+        anna = sign_up(hq, "Anna", "fr")
+        merge(hq, anna, other)
+        fr.start()
+        linked(fr, anna, id=member, name="Anna")
+        answer(fr, anna, "active")
+        undo(hq, anna, other)
+        has_links(fr, [anna, other])
+        check_erased(f, other, anna)
+
+
 if __name__ == "__main__":
     main(test_every_pair_of_answers, test_changes_during_the_merge,
          test_of_two_equal_members_the_kept_record_keeps_the_id, test_several_merges,
@@ -421,4 +482,7 @@ if __name__ == "__main__":
          test_a_former_member_gets_their_name_back,
          test_the_kept_record_never_had_a_member, test_the_kept_record_never_applied,
          test_the_chapter_has_entered_the_kept_person, test_the_kept_person_gets_their_own_class,
-         test_the_undo_is_no_first_answer, test_erasure_after_the_undo)
+         test_the_undo_is_no_first_answer, test_erasure_after_the_undo,
+         test_the_history_loses_an_erased_persons_name,
+         test_the_history_loses_an_erased_persons_details,
+         test_the_history_loses_the_erased_applicant_whom_a_member_began_as)

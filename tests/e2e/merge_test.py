@@ -3,6 +3,7 @@
 
 from bulk_test import add, edit, get
 from dated import Dated
+from days_test import fill
 from erase_reach_test import (back_up, holders, import_file, is_ok, members, remains, report,
                               report_when, restore, transfer, when_done)
 from federation import CLEARED, MENDED, check, main, wait_until
@@ -157,6 +158,26 @@ def test_an_erasure_covers_merged_records():
         check(remains(when_done(fr, spared), "office"), "the office under the other name")
 
 
+def test_an_erasure_covers_an_undone_merge():
+    """The kept member's history has the other's values, among more entries than a turn reads."""
+    with Dated() as f:
+        fr = f.join("fr")
+        keep, other, bystander = add(fr, {"name": "Kim", "city": "Nice"}, HER, {"name": "Bo"})
+        edit(fr, keep, city="Metz")
+        merge(fr, keep, other)
+        edit(fr, bystander, city="Brest")
+        edit(fr, bystander, city="Caen")
+        fill(fr, 3000)
+        edit(fr, keep, city="Pau")
+        merge(fr, keep, other, "--undo")
+        edit(fr, keep, city="Lille")
+        check(when_done(fr, other)["clean"], report(fr, other))
+        check(not holders(f, other), holders(f, other))
+        history = fr.ctl("members", "history", keep)[1]
+        check(all(city in history for city in ("Nice", "Metz", "Pau", "Lille")), history)
+        check("Brest" in fr.ctl("members", "history", bystander)[1], "other members' entries stay")
+
+
 def offer_all(old, new):
     count = old.json("members", "transfer", "--all", "--to", new.code)["offered"]
     wait_until(lambda: sum(x["waits"] for x in new.json("members", "transfers")) == count, MENDED,
@@ -242,5 +263,6 @@ def test_in_a_dissolution():
 
 
 if __name__ == "__main__":
-    main(test_by_hand, test_an_erasure_covers_merged_records, test_on_arrival,
+    main(test_by_hand, test_an_erasure_covers_merged_records,
+         test_an_erasure_covers_an_undone_merge, test_on_arrival,
          test_between_acceptance_and_arrival, test_in_a_dissolution)

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* borrowed.h - Know where a member's history has another person's details.
+ *
+ * While two people are merged by mistake, one member shows values of the other.  The history
+ * keeps those versions after the undo, so the other person's erasure must delete them. */
+#ifndef CHAPTERD_MEMBERS_BORROWED_H
+#define CHAPTERD_MEMBERS_BORROWED_H
+
+#include "proto/record.h"
+
+struct node;
+
+/* Note that the member's history entries from number `first` up to now may have values of
+ * `other`, which is a record of this node or of HQ. */
+enum status borrowed_note(struct node *node, const uint8_t member[ID_SIZE],
+                          const uint8_t other[ID_SIZE], uint64_t first) MUST_CHECK;
+/* Check whether the other person of any note has been erased. */
+bool borrowed_is_due(struct node *node);
+/* Delete the entries of those notes.  Return AGAIN after examining `max` entries. */
+enum status borrowed_forget_erased(struct node *node, size_t max) MUST_CHECK;
+
+#endif
