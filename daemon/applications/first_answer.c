@@ -21,41 +21,36 @@ static bool is_unanswered(const struct change *record, const char *code)
     return application_is_unanswered(mp_map_text(record->value[TIER_HQ], ANSWERS_FIELD), code);
 }
 
+static bool lacks_tier_hq(struct node *node, uint32_t feed, const struct linked_member *member)
+{
+    return feeds_mark(node, feed, TIER_HQ)->seq < member->seq;
+}
+
 bool first_answer_waits(struct node *node, const struct change *record, uint32_t feed,
                         const struct linked_member *member)
 {
-    return feeds_mark(node, feed, TIER_HQ)->seq < member->seq &&
+    return lacks_tier_hq(node, feed, member) &&
            is_unanswered(record, node->feeds->list[feed]->stored.origin);
 }
 
-/* Read the member with whom the first named chapter answers for the first time.  A former
- * member gets the status "left" even after an approval, because their class may be outdated. */
-static bool read_answer(struct node *node, const struct change *record, struct layers *out,
-                        enum member_status *out_status)
+/* Find the member of the first named chapter, if its answer is still to be read.  After the
+ * undo of a merge, wait until the chapter has separated the two people. */
+static bool find_member(struct node *node, const struct change *record, bool is_reopened,
+                        uint32_t *out_feed, struct linked_member *member)
 {
-    struct linked_member member;
     struct applies_to named;
-    struct change row;
 
     /* The receiver of a dissolved chapter only repeats that chapter's answer. */
     if (applies_to_parse(mp_map_text(record->value[TIER_HQ], APPLIES_TO_FIELD), &named) != OK ||
         named.count == 0 ||
         strcmp(link_facts_receiver(node, named.codes[0]), named.codes[0]) != 0 ||
-        !is_unanswered(record, named.codes[0]))
+        !(is_reopened || is_unanswered(record, named.codes[0])))
         return false;
-    const uint32_t feed = feeds_find(node, named.codes[0]);
-
-    if (feed == NO_PEER || !hq_links_find(node, feed, record->id, &member) ||
-        !member.state.known || member.state.held || member.status == MEMBER_PENDING ||
-        first_answer_waits(node, record, feed, &member) ||
-        !typed_records_get(node, feed, RECORD_MEMBER, member.id, &row))
-        return false;
-    layers_read((struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },
-                out);
-    *out_status =
-        member.state.had_left ? MEMBER_LEFT : member_status_of(layers_get(out, "status").own);
-    /* A restored record has no answers either, but its link is not new. */
-    return member.link == HQ_LINK_EXTRA || !link_has_hq_layer(out);
+    *out_feed = feeds_find(node, named.codes[0]);
+    return *out_feed != NO_PEER && hq_links_find(node, *out_feed, record->id, member) &&
+           member->state.known && !member->state.held &&
+           !lacks_tier_hq(node, *out_feed, member) &&
+           (!is_reopened || member->version >= application_version(record->value[TIER_HQ]));
 }
 
 static enum status open_bulk(struct node *node, struct import *out_bulk)
@@ -86,19 +81,18 @@ static enum status write_adopted(struct node *node, struct write_op *op)
     return imports_put(node, &bulk);
 }
 
-enum status first_answer_adopt(struct node *node, const struct change *record)
+/* A former member counts as "left" even if approved, because their class may be outdated. */
+static enum status adopt(struct node *node, const uint8_t hq_id[ID_SIZE],
+                         const struct slice at_hq[TIERS_ALL],
+                         const struct linked_member *member, const struct layers *layers)
 {
-    struct slice at_hq[TIERS_ALL];
+    const enum member_status status = member->state.had_left
+                                          ? MEMBER_LEFT
+                                          : member_status_of(layers_get(layers, "status").own);
     struct mp_writer fields;
-    enum member_status status;
-    struct layers layers;
     uint8_t bytes[CLASS_NAME_SIZE + 64];
-
-    if (!read_answer(node, record, &layers, &status) ||
-        !typed_records_get_member(node, record->id, at_hq))
-        return OK;
-    const struct slice member_class = layers_get(&layers, CLASS_FIELD).own;
-    const enum member_kind kind = member_kind_of(layers_get(&layers, "kind").own);
+    const struct slice member_class = layers_get(layers, CLASS_FIELD).own;
+    const enum member_kind kind = member_kind_of(layers_get(layers, "kind").own);
     const bool takes_kind = link_gives_kind(status, kind) &&
                             !member_class_is_decided(at_hq, "kind") &&
                             member_kind_of(history_text(at_hq, "kind")) == KIND_INDIVIDUAL;
@@ -117,9 +111,41 @@ enum status first_answer_adopt(struct node *node, const struct change *record)
         mp_write_str(&fields, member_class);
     }
     ASSERT(fields.status == OK);
-    struct write_op op = write_op_put(FROM_UPKEEP, record->id, mp_writer_bytes(&fields));
+    struct write_op op = write_op_put(FROM_UPKEEP, hq_id, mp_writer_bytes(&fields));
 
     /* The person has not changed, and the rule for lapses goes by this time. */
     (void)mp_map_get_uint(at_hq[TIER_FEDERATION], "updated", &op.updated_s);
     return write_adopted(node, &op);
+}
+
+enum status first_answer_adopt(struct node *node, const uint8_t hq_id[ID_SIZE])
+{
+    struct write_op op = { .source = FROM_LINK };
+    struct slice at_hq[TIERS_ALL];
+    struct linked_member member;
+    struct change record, row;
+    struct layers layers;
+    enum status status = OK;
+    uint32_t feed;
+
+    if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, hq_id, &record) ||
+        (status = store_get_values(&node->turn->txn, &record, at_hq)) != OK)
+        return status;
+    const bool is_reopened = history_text(at_hq, REOPENED_FIELD).size != 0;
+
+    if (!find_member(node, &record, is_reopened, &feed, &member))
+        return OK;
+    (void)mp_map_get_uint(at_hq[TIER_FEDERATION], "updated", &op.updated_s);
+    if (member.status != MEMBER_PENDING &&
+        typed_records_get(node, feed, RECORD_MEMBER, member.id, &row)) {
+        layers_read((struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },
+                    &layers);
+        /* A restored record has no answers either, but its link is not new. */
+        if (is_reopened || member.link == HQ_LINK_EXTRA || !link_has_hq_layer(&layers))
+            status = adopt(node, hq_id, at_hq, &member, &layers);
+    }
+    return status == OK && is_reopened
+               ? link_write(node, hq_id, op,
+                            (struct link_field[]){ { REOPENED_FIELD, "" }, { 0 } })
+               : status;
 }

@@ -16,8 +16,8 @@
  * the class, is still on its way. */
 bool first_answer_waits(struct node *node, const struct change *record, uint32_t feed,
                         const struct linked_member *member);
-/* Edit the record if there is something to take.  This invalidates `record`.  Return REFUSED if
- * members may not change now. */
-enum status first_answer_adopt(struct node *node, const struct change *record) MUST_CHECK;
+/* Edit the record if there is something to take.  This invalidates what was read from the
+ * store.  Return REFUSED if members may not change now. */
+enum status first_answer_adopt(struct node *node, const uint8_t hq_id[ID_SIZE]) MUST_CHECK;
 
 #endif

@@ -2,7 +2,7 @@
 /* hq_merges.c - Keep a note for each link that has followed a merge, and revert it.
  *
  *   "relinked.ID.N" -> [former record, kept record, newest bulk change, newest history entry,
- *                       answer, applied, dropped]
+ *                       answer, applied, dropped, listed]
  *
  * N falls as this chapter's sequence number rises, so that a member's newest note comes first.
  * Reverting may separate more members than necessary.  The next pass then follows those merges
@@ -44,6 +44,7 @@ struct note {
     enum member_status answer;
     uint64_t applied_s;
     bool dropped;
+    bool listed;
 };
 
 /* What a member's row says now. */
@@ -52,6 +53,7 @@ struct row {
     enum member_status answer;
     uint64_t version;
     struct link_state state;
+    bool listed;
 };
 
 static bool read_row(struct node *node, const uint8_t id[ID_SIZE], struct row *row)
@@ -64,6 +66,7 @@ static bool read_row(struct node *node, const uint8_t id[ID_SIZE], struct row *r
     row->answer = member_status_of(history_text(history_chapter_view(values, &room), "status"));
     row->version = application_version(values[TIER_HQ]);
     row->state = link_state_of(values[TIER_HQ]);
+    row->listed = link_is_listed(node->self->code, id, values);
     return uuid_parse(history_text(values, HQ_ID_FIELD), row->hq_id);
 }
 
@@ -89,7 +92,7 @@ static bool decode(struct slice value, struct note *note)
     struct mp_reader reader;
 
     mp_reader_init(&reader, value);
-    mp_read_array_exact(&reader, 7);
+    mp_read_array_exact(&reader, 8);
     mp_read_bin_exact(&reader, note->former, ID_SIZE);
     mp_read_bin_exact(&reader, note->kept, ID_SIZE);
     note->bulk = mp_read_uint(&reader, UINT64_MAX);
@@ -97,6 +100,7 @@ static bool decode(struct slice value, struct note *note)
     note->answer = (enum member_status)mp_read_uint(&reader, MEMBER_STATUS_COUNT - 1);
     note->applied_s = mp_read_uint(&reader, UINT64_MAX);
     note->dropped = mp_read_bool(&reader);
+    note->listed = mp_read_bool(&reader);
     return mp_reader_finish(&reader) == OK;
 }
 
@@ -106,7 +110,7 @@ static enum status put(struct store_txn *txn, const char *name, const struct not
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, 7);
+    mp_write_array(&writer, 8);
     mp_write_bin(&writer, note->former, ID_SIZE);
     mp_write_bin(&writer, note->kept, ID_SIZE);
     mp_write_uint(&writer, note->bulk);
@@ -114,6 +118,7 @@ static enum status put(struct store_txn *txn, const char *name, const struct not
     mp_write_uint(&writer, note->answer);
     mp_write_uint(&writer, note->applied_s);
     mp_write_bool(&writer, note->dropped);
+    mp_write_bool(&writer, note->listed);
     ASSERT(writer.status == OK);
     return store_put_meta(txn, name, mp_writer_bytes(&writer));
 }
@@ -133,7 +138,8 @@ enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
         return OK;
     struct note note = { .answer = row.answer,
                          .applied_s = row.state.applied_s,
-                         .dropped = row.state.dropped };
+                         .dropped = row.state.dropped,
+                         .listed = row.listed };
     enum status status = store_get_meta_uint(txn, META_BULKS, &note.bulk);
 
     if (status == OK)
@@ -218,10 +224,10 @@ static enum status separate(struct node *node, const uint8_t id[ID_SIZE], uint64
 }
 
 /* An applicant has been shown with the kept record's details, so a new answer is about that
- * record. */
+ * record.  But a row that the chapter has entered stays the person whom the chapter named. */
 static bool is_answered_since(const struct note *note, const struct row *row)
 {
-    return (note->answer == MEMBER_PENDING || note->answer == MEMBER_LEFT) &&
+    return !note->listed && (note->answer == MEMBER_PENDING || note->answer == MEMBER_LEFT) &&
            row->answer != note->answer;
 }
 
@@ -402,6 +408,20 @@ static enum status purge_borrowed(struct node *node)
     if (node->erased->purge_from != 0 || !borrowed_is_due(node))
         return OK;
     return turn_write(node) == NULL ? node->turn->error : erase_purge_again(node);
+}
+
+enum status hq_merges_note_layer(struct node *node, const uint8_t id[ID_SIZE],
+                                 const uint8_t hq_id[ID_SIZE])
+{
+    bool ended = false;
+    const enum status status = borrowed_follow_hq(node, id, hq_id, &ended);
+
+    /* The other person may be erased already, so let the next pass look at the notes. */
+    if (ended) {
+        node->hq_links->merges_seq = 0;
+        node->linked->changed = true;
+    }
+    return status;
 }
 
 enum status hq_merges_revert(struct node *node)

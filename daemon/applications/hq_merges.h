@@ -20,6 +20,9 @@ enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
 enum status hq_merges_follow(struct node *node, const uint8_t kept[ID_SIZE]) MUST_CHECK;
 /* Return this chapter's sequence number when the member's link last followed, or 0. */
 uint64_t hq_merges_followed_at(struct node *node, const uint8_t id[ID_SIZE]);
+/* Note whose values a member shows, who has just got the layer of HQ's record `hq_id`. */
+enum status hq_merges_note_layer(struct node *node, const uint8_t id[ID_SIZE],
+                                 const uint8_t hq_id[ID_SIZE]) MUST_CHECK;
 /* Revert the merges that HQ has undone.  Return AGAIN if more remains, and REFUSED if members
  * may not change now. */
 enum status hq_merges_revert(struct node *node) MUST_CHECK;

@@ -138,7 +138,7 @@ static enum status write_entry_to(struct node *node, const struct arrival *arriv
         link = HQ_LINK_ENDED; /* the member still counts here */
     uuid_format(entry->hq_id, hq_id);
     (void)snprintf(version, sizeof version, "%llu", (unsigned long long)entry->version);
-    return link_write(
+    const enum status status = link_write(
         node, member->id, op,
         (struct link_field[]){ { LINK_STATE_FIELD, link_state_format(state, state_text) },
                                { HQ_ID_FIELD, hq_id },
@@ -146,6 +146,10 @@ static enum status write_entry_to(struct node *node, const struct arrival *arriv
                                { HQ_VERSION_FIELD, arrival->has_key ? "" : version },
                                { "status", member->status == MEMBER_NONE ? "pending" : NULL },
                                { 0 } });
+
+    return status == OK && arrival->has_layer
+               ? hq_merges_note_layer(node, member->id, entry->hq_id)
+               : status;
 }
 
 /* R29.3: find the first derived id that is not used up.  Return NOT_FOUND if the chapter has

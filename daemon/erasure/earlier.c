@@ -3,6 +3,7 @@
 #include "daemon/erasure/earlier.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/merges.h"
+#include "daemon/members/borrowed.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
@@ -84,11 +85,11 @@ static enum status find_version(void *context, uint64_t number, uint64_t time_s,
     struct search *search = context;
     struct history_entry entry;
 
-    (void)number;
     (void)time_s;
     for (size_t i = 0; i < search->named.count && history_read_head(value, &entry); i++)
         if (memcmp(entry.id, search->named.list[i].member, ID_SIZE) == 0 &&
-            history_read(value, &entry) && history_holds_member(&entry)) {
+            history_read(value, &entry) && history_holds_member(&entry) &&
+            !borrowed_covers(&search->node->turn->txn, entry.id, number)) {
             const bool is_last = !search->seen[i] && history_is_removal(&entry);
 
             search->seen[i] = true;

@@ -271,8 +271,11 @@ static enum status continue_pass(struct node *node)
 {
     struct erased *erased = node->erased;
     uint64_t next = 0;
-    enum status status = OK;
+    /* This comes first, because is_of_erased() would note the other person's values. */
+    enum status status = borrowed_forget_erased(node, PURGE_ROWS);
 
+    if (status != OK)
+        return status;
     if (!erased->pass.past_history)
         status = store_purge_history(&node->turn->txn, erased->purge_from, PURGE_ROWS,
                                      is_of_erased, node, &next);
@@ -282,8 +285,7 @@ static enum status continue_pass(struct node *node)
     }
     erased->pass.past_history = true;
     if (status != OK || (status = rolls_forget_erased(node, erased->pass.roll)) != OK ||
-        (status = reviews_forget_erased(node, PURGE_ROWS, erased->pass.review)) != OK ||
-        (status = borrowed_forget_erased(node, PURGE_ROWS)) != OK)
+        (status = reviews_forget_erased(node, PURGE_ROWS, erased->pass.review)) != OK)
         return status;
     /* Before version 1.5.0, the report listed ids. */
     return restored_get(node).time_s == 0 ? OK : restored_put(node, restored_get(node));

@@ -276,8 +276,11 @@ bool applying_check(struct node *node, const struct write_op *op, struct write_r
         reset_answers(node, &room);
     place(scratch);
     const struct field_edit number = fields_edit(scratch, "external_id");
+    const struct field_edit reopened = fields_edit(scratch, REOPENED_FIELD);
+    /* A member with the new version shows that the chapter has followed the undo (R29.16). */
+    const bool reopens = reopened.given && reopened.text.size != 0;
 
-    if (!refills && (!takes_part || fields_change_published(scratch) ||
+    if (!refills && (!takes_part || reopens || fields_change_published(scratch) ||
                      !slice_equal(number.text, number.old))) {
         (void)snprintf(text, sizeof text, "%llu", (unsigned long long)node->batch->seq + 1);
         set_text(scratch, &room, HQ_VERSION_FIELD, text);

@@ -82,6 +82,15 @@ static bool is_approved(struct write_scratch *scratch)
     return answer == MEMBER_ACTIVE || answer == MEMBER_LAPSED || answer == MEMBER_SUSPENDED;
 }
 
+/* Check whether a merge or its undo gives the record an approval without the answer, so that
+ * the approval would look like a new one. */
+static bool inherits_approval(struct write_scratch *scratch, const struct write_op *op)
+{
+    return (op->separates ||
+            (op->source == FROM_MERGE && fields_edit(scratch, ANSWERS_FIELD).old.size == 0)) &&
+           is_approved(scratch);
+}
+
 static bool mentions(struct slice decided, const char *word)
 {
     return decided.size != 0 && memmem(decided.data, decided.size, word, strlen(word)) != NULL;
@@ -109,11 +118,13 @@ void member_class_note_decision(struct node *node, const struct write_op *op)
         return;
     const bool is_new = !fields_is_present(scratch);
 
-    /* A separated record loses its answers, so the old approval would look like a new one. */
-    if (is_new ? op->separates && is_approved(scratch) : takes_value_away(scratch)) {
+    if (inherits_approval(scratch, op) || (!is_new && takes_value_away(scratch))) {
         add_decision(scratch, true, true);
         return;
     }
+    /* The chapter may have answered during the merge, so that the link does not look new. */
+    if (op->separates && awaits_answer(scratch))
+        fields_set(scratch, REOPENED_FIELD, slice_of_text("\243yes"));
     const bool by_hand = op->source == FROM_HAND;
     const bool by_list = op->source == FROM_LIST || op->source == FROM_MIRROR;
 

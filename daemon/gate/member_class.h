@@ -17,8 +17,8 @@ bool member_class_in_use(struct node *node);
 enum status member_class_check(struct node *node, const struct write_op *op,
                                struct write_result *result) MUST_CHECK;
 /* HQ: Note that the change takes a class or a kind away, that it gives an applicant a kind or
- * "no class" before the first chapter has answered, or that it brings an approved person back
- * from a merge.  No chapter's value then replaces that (first_answer.h). */
+ * "no class" before the first chapter has answered, or that a merge or its undo brings
+ * an earlier approval.  No chapter's value then replaces that (first_answer.h). */
 void member_class_note_decision(struct node *node, const struct write_op *op);
 /* Check a record for that note.  The word is "class" or "kind". */
 bool member_class_is_decided(const struct slice values[TIERS_ALL], const char *word);

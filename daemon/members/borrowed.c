@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* borrowed.c - Keep a note for each such part of the history, and delete that part.
  *
- *   "borrowed.MEMBER.LAST" -> [member, other, first entry, last entry]
+ *   "borrowed.MEMBER.N.OTHER" -> [member, other, first entry, last entry]
  *
- * Either person may be erased, so a note has only the ids of their erasure records. */
+ * N was the newest history entry when the note was made, and OTHER is shortened.  Either
+ * person may be erased, so a note has only the ids of their erasure records. */
 #include "daemon/members/borrowed.h"
+#include "daemon/gate/merges.h"
 #include "daemon/own/history.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/rows.h"
@@ -18,6 +20,8 @@
 #include <string.h>
 
 #define NOTE_SIZE_MAX (2 * ID_SIZE + 24)
+#define OTHER_BYTES 4           /* in a note's name */
+#define STILL_MERGED UINT64_MAX /* as the last entry */
 
 struct note {
     uint8_t member[ID_SIZE];
@@ -53,12 +57,26 @@ static enum status put(struct store_txn *txn, const char *name, const struct not
     return store_put_meta(txn, name, mp_writer_bytes(&writer));
 }
 
+static void prefix_of(const uint8_t member[ID_SIZE], char out[META_NAME_SIZE])
+{
+    hex_format(member, ID_SIZE, stpcpy(out, META_BORROWED));
+}
+
+static enum status add(struct store_txn *txn, const struct note *note, uint64_t newest)
+{
+    char name[META_NAME_SIZE];
+
+    prefix_of(note->member, name);
+    text_add(name, sizeof name, ".%" PRIu64 ".", newest);
+    hex_format(note->other, OTHER_BYTES, name + strlen(name));
+    return put(txn, name, note);
+}
+
 enum status borrowed_note(struct node *node, const uint8_t member[ID_SIZE],
                           const uint8_t other[ID_SIZE], uint64_t first)
 {
     struct store_txn *txn = turn_write(node);
     struct note note = { .first = first };
-    char name[META_NAME_SIZE];
     enum status status;
 
     if (txn == NULL)
@@ -67,9 +85,87 @@ enum status borrowed_note(struct node *node, const uint8_t member[ID_SIZE],
         return status;
     erased_record_id(RECORD_ERASURE, member, note.member);
     erased_record_id(RECORD_ERASURE, other, note.other);
-    hex_format(note.member, ID_SIZE, stpcpy(name, META_BORROWED));
-    text_add(name, sizeof name, ".%" PRIu64, note.last);
-    return put(txn, name, &note);
+    return add(txn, &note, note.last);
+}
+
+/* Take a note's other person out of the list.  Return false if they were not in it. */
+static bool take_other(struct merged_records *merged, const struct note *note)
+{
+    uint8_t other[ID_SIZE];
+
+    for (size_t i = 0; i < merged->count; i++) {
+        erased_record_id(RECORD_ERASURE, merged->list[i].member, other);
+        if (memcmp(other, note->other, ID_SIZE) == 0) {
+            merged->list[i] = merged->list[--merged->count];
+            return true;
+        }
+    }
+    return false;
+}
+
+/* End the member's notes about undone merges, and leave in `merged` those without a note. */
+static enum status end_undone(struct store_txn *txn, const uint8_t member[ID_SIZE],
+                              struct merged_records *merged, uint64_t newest, bool *out_ended)
+{
+    char prefix[META_NAME_SIZE];
+    char name[META_NAME_SIZE] = "";
+    struct slice value;
+    struct note note;
+    enum status status;
+
+    prefix_of(member, prefix);
+    while ((status = store_next_meta(txn, prefix, name, name, &value)) == OK) {
+        if (!decode(value, &note) || note.last != STILL_MERGED || take_other(merged, &note))
+            continue;
+        note.last = newest;
+        *out_ended = true;
+        if ((status = put(txn, name, &note)) != OK)
+            break;
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status borrowed_follow_hq(struct node *node, const uint8_t member[ID_SIZE],
+                               const uint8_t hq_id[ID_SIZE], bool *out_ended)
+{
+    const struct trail_stop record = trail_at("hq", hq_id);
+    struct store_txn *txn = turn_write(node);
+    struct merged_records merged; /* large, so only its count is set */
+    struct note note = { .last = STILL_MERGED };
+    uint64_t newest = 0;
+    enum status status;
+
+    if (txn == NULL)
+        return node->turn->error;
+    merged.count = 0;
+    erased_record_id(RECORD_ERASURE, member, note.member);
+    if ((status = merges_collect(node, &record, &merged)) != OK ||
+        (status = store_last_history(txn, &newest)) != OK ||
+        (status = end_undone(txn, note.member, &merged, newest, out_ended)) != OK)
+        return status;
+    note.first = newest + 1;
+    for (size_t i = 0; i < merged.count && status == OK; i++) {
+        erased_record_id(RECORD_ERASURE, merged.list[i].member, note.other);
+        status = add(txn, &note, newest);
+    }
+    return status;
+}
+
+bool borrowed_covers(struct store_txn *txn, const uint8_t member[ID_SIZE], uint64_t number)
+{
+    char prefix[META_NAME_SIZE];
+    char name[META_NAME_SIZE] = "";
+    uint8_t record[ID_SIZE];
+    struct slice value;
+    struct note note;
+
+    erased_record_id(RECORD_ERASURE, member, record);
+    prefix_of(record, prefix);
+    while (store_next_meta(txn, prefix, name, name, &value) == OK)
+        if (decode(value, &note) && note.last != STILL_MERGED && note.first <= number &&
+            number <= note.last)
+            return true;
+    return false;
 }
 
 static bool is_erased_at(struct node *node, uint32_t feed, const uint8_t record[ID_SIZE])
@@ -79,7 +175,15 @@ static bool is_erased_at(struct node *node, uint32_t feed, const uint8_t record[
     return rows_get(node, feed, TIER_FEDERATION, RECORD_ERASURE, record, &row) == OK;
 }
 
-/* Advance `name` to the next note whose other person has been erased. */
+static bool is_due(struct node *node, const struct note *note)
+{
+    return is_erased_at(node, node->feeds->own, note->member) ||
+           (note->last != STILL_MERGED &&
+            (is_erased_at(node, node->feeds->own, note->other) ||
+             is_erased_at(node, feeds_find(node, "hq"), note->other)));
+}
+
+/* Advance `name` to the next note of which one person has been erased. */
 static enum status next_due(struct node *node, char name[META_NAME_SIZE], struct note *note)
 {
     struct slice value;
@@ -87,8 +191,7 @@ static enum status next_due(struct node *node, char name[META_NAME_SIZE], struct
 
     while ((status = store_next_meta(&node->turn->txn, META_BORROWED, name, name, &value)) ==
            OK)
-        if (decode(value, note) && (is_erased_at(node, node->feeds->own, note->other) ||
-                                    is_erased_at(node, feeds_find(node, "hq"), note->other)))
+        if (decode(value, note) && is_due(node, note))
             break;
     return status;
 }
@@ -139,7 +242,8 @@ enum status borrowed_forget_erased(struct node *node, size_t max)
     enum status status;
 
     while ((status = next_due(node, name, &note)) == OK) {
-        if ((status = purge(txn, &note, &max)) == AGAIN)
+        /* While a merge holds, the values are the member's own. */
+        if (note.last != STILL_MERGED && (status = purge(txn, &note, &max)) == AGAIN)
             return (status = put(txn, name, &note)) == OK ? AGAIN : status;
         if (status != OK || (status = store_delete_meta(txn, name)) != OK)
             return status;

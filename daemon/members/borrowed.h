@@ -2,19 +2,27 @@
 /* borrowed.h - Know where a member's history has another person's details.
  *
  * While two people are merged by mistake, one member shows values of the other.  The history
- * keeps those versions after the undo, so the other person's erasure must delete them. */
+ * keeps those versions after the undo, so the other person's erasure must delete them.  The
+ * member's own erasure must not take them for former names and links of the erased person. */
 #ifndef CHAPTERD_MEMBERS_BORROWED_H
 #define CHAPTERD_MEMBERS_BORROWED_H
 
 #include "proto/record.h"
 
 struct node;
+struct store_txn;
 
 /* Note that the member's history entries from number `first` up to now may have values of
  * `other`, which is a record of this node or of HQ. */
 enum status borrowed_note(struct node *node, const uint8_t member[ID_SIZE],
                           const uint8_t other[ID_SIZE], uint64_t first) MUST_CHECK;
-/* Check whether the other person of any note has been erased. */
+/* Call this after a member has got HQ's layer, which may have values of the records that are
+ * merged into `hq_id`.  Set `*out_ended` if such a merge has been undone. */
+enum status borrowed_follow_hq(struct node *node, const uint8_t member[ID_SIZE],
+                               const uint8_t hq_id[ID_SIZE], bool *out_ended) MUST_CHECK;
+/* Check whether this entry of the member's history is from a merge that has been undone. */
+bool borrowed_covers(struct store_txn *txn, const uint8_t member[ID_SIZE], uint64_t number);
+/* Check whether either person of any note has been erased. */
 bool borrowed_is_due(struct node *node);
 /* Delete the entries of those notes.  Return AGAIN after examining `max` entries. */
 enum status borrowed_forget_erased(struct node *node, size_t max) MUST_CHECK;

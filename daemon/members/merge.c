@@ -299,6 +299,7 @@ enum status merge_separate(struct node *node, const struct import *bulk, struct 
 
     op.source = FROM_UNDO;
     op.separates = true;
+    op.follows_hq = strcmp(who, HISTORY_BY_HQ) == 0;
     op.free_number = mp_map_get(mp_writer_bytes(&merge.keep), "external_id");
     if ((status = merges_unlink(node, removal.id)) == OK &&
         (status = apply(node, by, op, who, out_result)) == OK && out_result->status != OK)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* undo_merge.c - Put the hidden fields back, and note whose values the history has. */
+/* undo_merge.c - Revert what the merge's mark omits, and note whose values the history has. */
 #include "daemon/members/undo_merge.h"
 #include "daemon/gate/gate.h"
 #include "daemon/members/borrowed.h"
@@ -9,6 +9,8 @@
 #include "daemon/turn/turn.h"
 #include "proto/members/application.h"
 #include "proto/members/classes.h"
+
+#include <string.h>
 
 /* A deleted "applies_to" is stored as "none". */
 static struct slice chapters_in(const struct slice values[TIERS_ALL])
@@ -23,6 +25,120 @@ static bool is_same(const struct slice now[TIERS_ALL], const struct slice before
 {
     return slice_equal(history_text(now, name), history_text(before, name));
 }
+
+/* Check whether the record names a chapter first that had not answered before the merge. */
+static bool was_unanswered(const struct slice now[TIERS_ALL],
+                           const struct slice before[TIERS_ALL])
+{
+    struct applies_to named;
+
+    return application_takes_part(now) && applies_to_parse(chapters_in(now), &named) == OK &&
+           named.count > 0 &&
+           application_is_unanswered(history_text(before, ANSWERS_FIELD), named.codes[0]);
+}
+
+/* --- the class and the kind (R29.16) ------------------------------------------------------ */
+
+/* Write the fields without changing the time of the person's last change. */
+static enum status edit(struct node *node, const uint8_t id[ID_SIZE],
+                        const struct slice now[TIERS_ALL], const struct mp_writer *fields,
+                        const char *who)
+{
+    struct write_op op = write_op_put(FROM_UPKEEP, id, mp_writer_bytes(fields));
+    struct write_result result;
+
+    ASSERT(fields->status == OK);
+    (void)mp_map_get_uint(now[TIER_FEDERATION], "updated", &op.updated_s);
+    return gate_apply(node, &op, who, &result);
+}
+
+/* What a record has taken from a first answer, and still has. */
+struct adopted {
+    const uint8_t *id;
+    const struct slice *now;
+    bool member_class, kind;
+};
+
+static bool is_still_set(const struct import_mark *mark, const struct slice now[TIERS_ALL],
+                         const char *name)
+{
+    const struct slice taken = mp_map_text(mark->fields, name);
+
+    return taken.size != 0 && slice_equal(taken, history_text(now, name));
+}
+
+static enum status note_adopted(void *context, const struct import_mark *mark)
+{
+    struct adopted *adopted = context;
+
+    if (mark->kind == MARK_CHANGED && memcmp(mark->id, adopted->id, ID_SIZE) == 0) {
+        adopted->member_class |= is_still_set(mark, adopted->now, CLASS_FIELD);
+        adopted->kind |= is_still_set(mark, adopted->now, "kind");
+    }
+    return OK;
+}
+
+static enum status find_adopted(struct node *node, uint64_t after_bulk, struct adopted *adopted)
+{
+    struct import bulk = { .number = UINT64_MAX };
+    enum status status;
+
+    while ((status = imports_bulk_before(node, bulk.number, &bulk)) == OK &&
+           bulk.number > after_bulk) {
+        uint64_t before = UINT64_MAX;
+
+        if (strcmp(bulk.who, HISTORY_BY_ANSWER) == 0 &&
+            (status = imports_scan_marks(&node->turn->txn, &bulk, SIZE_MAX, &before,
+                                         note_adopted, adopted)) != NOT_FOUND)
+            return status;
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status undo_merge_begin(struct node *node, const struct import *merge,
+                             const struct history_entry *change, const char *who)
+{
+    struct slice now[TIERS_ALL];
+    struct adopted adopted = { .id = change->id, .now = now };
+    struct mp_writer writer;
+    uint8_t bytes[64];
+
+    if (!node->self->is_hq || !typed_records_get_member(node, change->id, now) ||
+        !was_unanswered(now, change->before))
+        return OK;
+    const enum status status = find_adopted(node, merge->number, &adopted);
+
+    if (status != OK || (!adopted.member_class && !adopted.kind))
+        return status;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, (size_t)adopted.kind + adopted.member_class);
+    if (adopted.kind)
+        mp_write_key_text(&writer, "kind", member_kind_name(KIND_INDIVIDUAL));
+    if (adopted.member_class) {
+        mp_write_text(&writer, CLASS_FIELD);
+        mp_write_nil(&writer);
+    }
+    return edit(node, change->id, now, &writer, who);
+}
+
+/* Only the chapter can tell whose answer it has given during the merge. */
+static enum status reopen(struct node *node, const struct history_entry *change,
+                          const char *who)
+{
+    struct slice now[TIERS_ALL];
+    struct mp_writer writer;
+    uint8_t bytes[64];
+
+    if (!node->self->is_hq || !typed_records_get_member(node, change->id, now) ||
+        !was_unanswered(now, change->before))
+        return OK;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 1);
+    mp_write_key_text(&writer, REOPENED_FIELD, "yes");
+    return edit(node, change->id, now, &writer, who);
+}
+
+/* --- the other hidden fields, and the history --------------------------------------------- */
 
 static void write_former(struct mp_writer *writer, const struct slice before[TIERS_ALL],
                          const char *name)
@@ -85,7 +201,9 @@ static enum status note_borrowed(struct node *node, const struct import *merge,
 enum status undo_merge_finish(struct node *node, const struct import *merge,
                               const struct history_entry *change, const char *who)
 {
-    const enum status status = put_hidden_back(node, change, who);
+    enum status status = put_hidden_back(node, change, who);
 
+    if (status == OK)
+        status = reopen(node, change, who);
     return status == OK ? note_borrowed(node, merge, change->id) : status;
 }

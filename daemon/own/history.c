@@ -204,6 +204,7 @@ static bool is_derived(const struct slice values[TIERS_ALL], struct slice name)
         return application_takes_part(values) &&
                mp_map_get(values[TIER_FEDERATION], HQ_LINK_FIELD).size == 0;
     return slice_is_text(name, APPLIED_FIELD) || slice_is_text(name, DECIDED_FIELD) ||
+           slice_is_text(name, REOPENED_FIELD) ||
            (slice_is_text(name, HQ_VERSION_FIELD) && application_takes_part(values));
 }
 

@@ -105,9 +105,10 @@ enum write_source {
 struct write_op {
     enum write_source source;
     bool remove;
-    bool again;     /* allow a put even if it matches an erased or moved person */
-    bool trial;     /* only validate the change, without making it */
-    bool separates; /* the put brings back a record that was merged away */
+    bool again;      /* allow a put even if it matches an erased or moved person */
+    bool trial;      /* only validate the change, without making it */
+    bool separates;  /* the put brings back a record that was merged away */
+    bool follows_hq; /* it does so because HQ has undone its own merge */
     enum record_age age;
     bool has_id;
     uint8_t id[ID_SIZE];

@@ -17,6 +17,8 @@
 #define APPLIED_FIELD FIELD_INTERNAL_PREFIX "applied"
 /* What HQ has decided, so that no chapter's value replaces it: "class", "kind" or both. */
 #define DECIDED_FIELD FIELD_INTERNAL_PREFIX "decided"
+/* "yes" after the undo of a merge, until HQ has read the first answer again. */
+#define REOPENED_FIELD FIELD_INTERNAL_PREFIX "reopened"
 /* In the chapter's member. */
 #define LINK_STATE_FIELD FIELD_INTERNAL_PREFIX "link"   /* struct link_state in link_rule.h */
 #define ANSWERED_FIELD FIELD_INTERNAL_PREFIX "answered" /* when the answer became "left" */

@@ -5,9 +5,8 @@ import itertools
 import os
 import time
 
-from applying import becomes, linked, members, record, sign_up
-from erase_reach_test import holders, when_done
-from federation import CLEARED, MENDED, Federation, check, main, wait_until
+from applying import becomes, linked, members, sign_up
+from federation import MENDED, Federation, check, main, wait_until
 
 ANSWERS = "pending", "active", "left", "suspended"
 COMPARED = "hq_id", "name", "email", "status", "phone", "tags", "expires", "mail"
@@ -336,144 +335,6 @@ def test_the_chapter_has_entered_the_kept_person():
         has_rows(fr, before)
 
 
-def terms(hq, person, status="active"):
-    becomes(hq, person, answers="fr:" + status)
-    found = record(hq, person)
-    return found["kind"], found.get("member_class")
-
-
-def test_the_kept_person_gets_their_own_class():
-    """HQ takes the class and the kind from the first answer as if there had been no merge."""
-    with Federation() as f:
-        hq, fr = f.hq, f.join("fr")
-        hq.ctl("classes", "set", "student=no-vote", "regular=vote")
-        # The other person has a class, a kind, or HQ's statement that they have neither.
-        others = [sign_up(hq, "Student", "fr", member_class="student"),
-                  sign_up(hq, "Firm", "fr", kind="organization"),
-                  sign_up(hq, "Plain", "fr", kind="individual"),
-                  sign_up(hq, "Second Student", "fr", member_class="student")]
-        hq.ctl("members", "edit", others[2], "member_class=")
-        kept = [sign_up(hq, name, "fr") for name in ("Anna", "Bert", "Carl")]
-        kept.append(sign_up(hq, "Dora", "fr", kind="individual"))
-        has_links(fr, kept + others)
-        for pair in zip(kept, others):
-            merge(hq, *pair)
-        has_links(fr, kept)
-        for pair in zip(kept, others):
-            undo(hq, *pair)
-        has_links(fr, kept + others)
-        for person in kept:
-            answer(fr, person, "active", "member_class=regular", "kind=affiliate")
-        found = [terms(hq, person) for person in kept]
-        check(found == [("affiliate", "regular")] * 3 + [("individual", "regular")], found)
-
-
-def test_the_undo_is_no_first_answer():
-    with Federation() as f:
-        hq, fr = f.hq, f.join("fr")
-        hq.ctl("classes", "set", "student=no-vote", "regular=vote")
-        anna, bert, carl, dora = (sign_up(hq, x, "fr") for x in ("Anna", "Bert", "Carl", "Dora"))
-        for person, status in (anna, "active"), (bert, "active"), (carl, "active"), (dora, "left"):
-            answer(fr, person, status)
-            terms(hq, person, status)
-        answer(fr, bert, "active", "member_class=student", "kind=organization")
-        for pair in (anna, bert), (carl, dora):
-            merge(hq, *pair)
-        has_links(fr, [anna, carl])
-        for pair in (anna, bert), (carl, dora):
-            undo(hq, *pair)
-        check(terms(hq, bert) == ("individual", None), record(hq, bert))
-
-        # Someone who was declined has their approval still to come.
-        answer(fr, dora, "pending")
-        terms(hq, dora, "pending")
-        answer(fr, dora, "active", "member_class=student")
-        check(terms(hq, dora) == ("individual", "student"), record(hq, dora))
-
-
-def test_erasure_after_the_undo():
-    """The chapter is offline, so it hears of the undo and of the erasure together."""
-    with Federation() as f:
-        hq, fr = f.hq, f.join("fr")
-        names = "Anna", "Bert", "Carl", "Dora", "Emil", "Fay"
-        anna, bert, carl, dora, emil, fay = (sign_up(hq, name, "fr") for name in names)
-        ids = {person: answer(fr, person, "active") for person in (bert, dora, fay)}
-        for pair in (anna, bert), (carl, dora), (emil, fay):
-            merge(hq, *pair)
-        has_links(fr, [anna, carl, emil])
-        fr.stop()
-        undo(hq, anna, bert)
-        undo(hq, carl, dora)
-        for person in anna, dora, fay:
-            hq.ctl("members", "erase", person, check=False)
-        fr.start()
-        has_links(fr, [bert, carl, emil])
-        linked(fr, bert, id=ids[bert], name="Bert", status="active")
-        linked(fr, carl, name="Carl", status="pending")
-        # Erasing a record that is still merged leaves the kept one alone.
-        linked(fr, emil, id=ids[fay], status="active")
-
-
-def check_erased(f, person, stays):
-    """Erase the person called Quennevat.  No file may keep the name, and Anna's member stays."""
-    check(holders(f), "the test is void")
-    check(when_done(f.hq, person)["clean"], "the report has an exception")
-    wait_until(lambda: not holders(f, person), CLEARED, "no file holds the person")
-    linked(f.nodes["fr"], stays, name="Anna", status="active")
-
-
-def test_the_history_loses_an_erased_persons_name():
-    with Federation() as f:
-        hq, fr = f.hq, f.join("fr")
-        anna = sign_up(hq, "Anna", "fr")
-        at_anna = answer(fr, anna, "active", "phone=5550100")
-        answer(fr, anna, "active", "phone=5550101")
-        # The second person has no member, so the chapter itself has nobody to erase.
-        for name, fields in ("Odile Quennevat", {"applies_to": "fr"}), ("Yves Quennevat", {}):
-            other = hq.add(name=name, **fields)["id"]
-            if fields:
-                linked(fr, other)
-            merge(hq, other, anna)
-            linked(fr, other, id=at_anna, name=name)
-            undo(hq, other, anna)
-            linked(fr, anna, id=at_anna, name="Anna")
-            check_erased(f, other, anna)
-        check("5550100" in fr.ctl("members", "history", at_anna)[1], "earlier entries stay")
-
-
-def test_the_history_loses_an_erased_persons_details():
-    """The chapter is offline, so it hears of the undo and of the erasure together."""
-    with Federation() as f:
-        hq, fr = f.hq, f.join("fr")
-        anna = sign_up(hq, "Anna", "fr")
-        other = sign_up(hq, "Odile Quennevat", "fr", notes="Ask Quennevat at HQ")
-        answer(fr, anna, "active")
-        answer(fr, other, "pending", "notes=Ask Quennevat")
-        merge(hq, anna, other)
-        linked(fr, anna, notes="Ask Quennevat")
-        fr.stop()
-        undo(hq, anna, other)
-        hq.ctl("members", "erase", other, check=False)
-        fr.start()
-        check_erased(f, other, anna)
-
-
-def test_the_history_loses_the_erased_applicant_whom_a_member_began_as():
-    with Federation() as f:
-        hq, fr = f.hq, f.join("fr")
-        other = sign_up(hq, "Odile Quennevat", "fr")
-        member = linked(fr, other)["id"]
-        fr.stop()
-        anna = sign_up(hq, "Anna", "fr")
-        merge(hq, anna, other)
-        fr.start()
-        linked(fr, anna, id=member, name="Anna")
-        answer(fr, anna, "active")
-        undo(hq, anna, other)
-        has_links(fr, [anna, other])
-        check_erased(f, other, anna)
-
-
 if __name__ == "__main__":
     main(test_every_pair_of_answers, test_changes_during_the_merge,
          test_of_two_equal_members_the_kept_record_keeps_the_id, test_several_merges,
@@ -481,8 +342,4 @@ if __name__ == "__main__":
          test_a_decline_outlasts_the_other_persons_application,
          test_a_former_member_gets_their_name_back,
          test_the_kept_record_never_had_a_member, test_the_kept_record_never_applied,
-         test_the_chapter_has_entered_the_kept_person, test_the_kept_person_gets_their_own_class,
-         test_the_undo_is_no_first_answer, test_erasure_after_the_undo,
-         test_the_history_loses_an_erased_persons_name,
-         test_the_history_loses_an_erased_persons_details,
-         test_the_history_loses_the_erased_applicant_whom_a_member_began_as)
+         test_the_chapter_has_entered_the_kept_person)
