@@ -154,7 +154,48 @@ def test_an_approval_during_the_merge():
         check(terms(hq, anna) == ("individual", "student"), record(hq, anna))
 
 
+def test_the_link_was_the_home_already():
+    """Such a link does not look new when it returns to the other record."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=no-vote")
+        enter(fr, "Bert", status="pending", member_class="student")
+        anna, bert = hq.add(name="Anna")["id"], sign_up(hq, "Bert", "fr")
+        becomes(hq, bert, answers="fr:pending")
+        merge(hq, anna, bert)
+        answer(fr, anna, "active")
+        linked(fr, anna, hq_link="home")
+        # The chapter waits for no entry of a removed record, so HQ sees the link as it was.
+        fr.stop()
+        undo(hq, anna, bert)
+        hq.ctl("members", "remove", anna)
+        fr.start()
+        becomes(hq, bert, member_class="student", answers="fr:active")
+
+
+def test_hq_sees_the_approval_only_after_the_undo():
+    """The merge has changed none of the kept record's fields, so neither does the undo."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=no-vote")
+        enter(fr, "Bert", status="pending", member_class="student")
+        bert, anna = sign_up(hq, "Bert", "fr"), sign_up(hq, "Anna", "fr")
+        becomes(hq, anna, answers="fr:pending")
+        merge(hq, anna, bert)
+        has_links(fr, [anna])
+        linked(fr, anna, hq_version=record(hq, anna)["hq_version"])
+        hq.stop()
+        answer(fr, anna, "active")
+        fr.stop()
+        hq.start()
+        undo(hq, anna, bert)
+        fr.start()
+        becomes(hq, bert, member_class="student", answers="fr:active")
+        check(terms(hq, anna, "pending") == ("individual", None), record(hq, anna))
+
+
 if __name__ == "__main__":
     main(test_the_kept_person_gets_their_own_class, test_the_undo_is_no_first_answer,
          test_a_merge_is_no_first_answer, test_an_approval_that_hq_had_not_seen,
-         test_an_approval_during_the_merge)
+         test_an_approval_during_the_merge, test_the_link_was_the_home_already,
+         test_hq_sees_the_approval_only_after_the_undo)
