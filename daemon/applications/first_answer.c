@@ -11,6 +11,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/classes.h"
+#include "proto/members/person.h"
 
 #include <string.h>
 
@@ -51,6 +52,22 @@ static bool find_member(struct node *node, const struct change *record, bool is_
            member->state.known && !member->state.held &&
            !lacks_tier_hq(node, *out_feed, member) &&
            (!is_reopened || member->version >= application_version(record->value[TIER_HQ]));
+}
+
+/* A restored record has no answers either, but its link is not new. */
+static bool is_new_answer(const struct change *record, const char *code,
+                          const struct linked_member *member, const struct layers *layers)
+{
+    return is_unanswered(record, code) &&
+           (member->link == HQ_LINK_EXTRA || !link_has_hq_layer(layers));
+}
+
+/* A chapter before version 1.9.0 may leave the other person's member with the kept record. */
+static bool is_own_member(const struct slice at_hq[TIERS_ALL],
+                          const struct linked_member *member, const struct layers *layers)
+{
+    return !member->matched ||
+           person_same_name(layers_get(layers, "name").own, history_text(at_hq, "name"));
 }
 
 static enum status open_bulk(struct node *node, struct import *out_bulk)
@@ -140,8 +157,8 @@ enum status first_answer_adopt(struct node *node, const uint8_t hq_id[ID_SIZE])
         typed_records_get(node, feed, RECORD_MEMBER, member.id, &row)) {
         layers_read((struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] },
                     &layers);
-        /* A restored record has no answers either, but its link is not new. */
-        if (is_reopened || member.link == HQ_LINK_EXTRA || !link_has_hq_layer(&layers))
+        if (is_new_answer(&record, node->feeds->list[feed]->stored.origin, &member, &layers) ||
+            (is_reopened && is_own_member(at_hq, &member, &layers)))
             status = adopt(node, hq_id, at_hq, &member, &layers);
     }
     return status == OK && is_reopened

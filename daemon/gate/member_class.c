@@ -68,22 +68,17 @@ static bool awaits_answer(struct write_scratch *scratch)
            application_is_unanswered(fields_edit(scratch, ANSWERS_FIELD).text, named.codes[0]);
 }
 
-/* Check whether the first named chapter has approved the person, who has not left it since. */
 static bool is_approved(struct write_scratch *scratch)
 {
     struct applies_to named;
 
-    if (applies_to_parse(fields_edit(scratch, APPLIES_TO_FIELD).text, &named) != OK ||
-        named.count == 0)
-        return false;
-    const enum member_status answer = member_status_of(
-        application_answer(fields_edit(scratch, ANSWERS_FIELD).text, named.codes[0]));
-
-    return answer == MEMBER_ACTIVE || answer == MEMBER_LAPSED || answer == MEMBER_SUSPENDED;
+    return applies_to_parse(fields_edit(scratch, APPLIES_TO_FIELD).text, &named) == OK &&
+           named.count > 0 &&
+           application_is_approved(fields_edit(scratch, ANSWERS_FIELD).text, named.codes[0]);
 }
 
-/* Check whether a merge or its undo gives the record an approval without the answer, so that
- * the approval would look like a new one. */
+/* Check whether a merge or its undo may make an earlier approval look like a new one, because
+ * the record is without that answer for a while. */
 static bool inherits_approval(struct write_scratch *scratch, const struct write_op *op)
 {
     return (op->separates ||
@@ -129,7 +124,7 @@ void member_class_note_decision(struct node *node, const struct write_op *op)
     const bool by_list = op->source == FROM_LIST || op->source == FROM_MIRROR;
 
     if (!(by_hand || (is_new && (by_list || op->source == FROM_PUT))) ||
-        !awaits_answer(scratch))
+        !(awaits_answer(scratch) || fields_edit(scratch, REOPENED_FIELD).old.size != 0))
         return;
     /* A form that adds a person sends an empty class if nobody has chosen one. */
     const bool no_class = (by_list || !is_new) &&

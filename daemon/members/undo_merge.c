@@ -26,30 +26,27 @@ static bool is_same(const struct slice now[TIERS_ALL], const struct slice before
     return slice_equal(history_text(now, name), history_text(before, name));
 }
 
-/* Check whether the record names a chapter first that had not answered before the merge. */
-static bool was_unanswered(const struct slice now[TIERS_ALL],
-                           const struct slice before[TIERS_ALL])
+/* Apply a test to the answer that the record's first chapter had given before the merge. */
+static bool answer_was(const struct slice now[TIERS_ALL], const struct slice before[TIERS_ALL],
+                       bool (*test)(struct slice answers, const char *code))
 {
     struct applies_to named;
 
     return application_takes_part(now) && applies_to_parse(chapters_in(now), &named) == OK &&
-           named.count > 0 &&
-           application_is_unanswered(history_text(before, ANSWERS_FIELD), named.codes[0]);
+           named.count > 0 && test(history_text(before, ANSWERS_FIELD), named.codes[0]);
 }
 
 /* --- the class and the kind (R29.16) ------------------------------------------------------ */
 
-/* Write the fields without changing the time of the person's last change. */
-static enum status edit(struct node *node, const uint8_t id[ID_SIZE],
-                        const struct slice now[TIERS_ALL], const struct mp_writer *fields,
-                        const char *who)
+/* Make an edit that keeps the time of the person's last change. */
+static struct write_op upkeep_of(const uint8_t id[ID_SIZE], const struct slice now[TIERS_ALL],
+                                 const struct mp_writer *fields)
 {
     struct write_op op = write_op_put(FROM_UPKEEP, id, mp_writer_bytes(fields));
-    struct write_result result;
 
     ASSERT(fields->status == OK);
     (void)mp_map_get_uint(now[TIER_FEDERATION], "updated", &op.updated_s);
-    return gate_apply(node, &op, who, &result);
+    return op;
 }
 
 /* What a record has taken from a first answer, and still has. */
@@ -104,7 +101,7 @@ enum status undo_merge_begin(struct node *node, const struct import *merge,
     uint8_t bytes[64];
 
     if (!node->self->is_hq || !typed_records_get_member(node, change->id, now) ||
-        !was_unanswered(now, change->before))
+        !answer_was(now, change->before, application_is_unanswered))
         return OK;
     const enum status status = find_adopted(node, merge->number, &adopted);
 
@@ -118,24 +115,34 @@ enum status undo_merge_begin(struct node *node, const struct import *merge,
         mp_write_text(&writer, CLASS_FIELD);
         mp_write_nil(&writer);
     }
-    return edit(node, change->id, now, &writer, who);
+    const struct write_op op = upkeep_of(change->id, now, &writer);
+
+    return gate_apply(node, &op, who, &(struct write_result){ .status = OK });
 }
 
-/* Only the chapter can tell whose answer it has given during the merge. */
-static enum status reopen(struct node *node, const struct history_entry *change,
-                          const char *who)
+/* Only the chapter can tell whose answer it has given during the merge.  An earlier approval
+ * must not be read again, although the member may be pending while the chapter follows. */
+static enum status settle_answer(struct node *node, const struct history_entry *change,
+                                 const char *who)
 {
     struct slice now[TIERS_ALL];
     struct mp_writer writer;
     uint8_t bytes[64];
 
-    if (!node->self->is_hq || !typed_records_get_member(node, change->id, now) ||
-        !was_unanswered(now, change->before))
+    if (!node->self->is_hq || !typed_records_get_member(node, change->id, now))
+        return OK;
+    const bool reopens = answer_was(now, change->before, application_is_unanswered);
+
+    if (!reopens && !answer_was(now, change->before, application_is_approved))
         return OK;
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, 1);
-    mp_write_key_text(&writer, REOPENED_FIELD, "yes");
-    return edit(node, change->id, now, &writer, who);
+    mp_write_map(&writer, reopens);
+    if (reopens)
+        mp_write_key_text(&writer, REOPENED_FIELD, "yes");
+    struct write_op op = upkeep_of(change->id, now, &writer);
+
+    op.separates = !reopens; /* the gate then notes the approval as decided */
+    return gate_apply(node, &op, who, &(struct write_result){ .status = OK });
 }
 
 /* --- the other hidden fields, and the history --------------------------------------------- */
@@ -204,6 +211,6 @@ enum status undo_merge_finish(struct node *node, const struct import *merge,
     enum status status = put_hidden_back(node, change, who);
 
     if (status == OK)
-        status = reopen(node, change, who);
+        status = settle_answer(node, change, who);
     return status == OK ? note_borrowed(node, merge, change->id) : status;
 }

@@ -107,8 +107,8 @@ struct write_op {
     bool remove;
     bool again;      /* allow a put even if it matches an erased or moved person */
     bool trial;      /* only validate the change, without making it */
-    bool separates;  /* the put brings back a record that was merged away */
-    bool follows_hq; /* it does so because HQ has undone its own merge */
+    bool separates;  /* the put belongs to the undo of a merge */
+    bool follows_hq; /* that undo follows the undo of a merge at HQ */
     enum record_age age;
     bool has_id;
     uint8_t id[ID_SIZE];

@@ -171,3 +171,10 @@ bool application_is_unanswered(struct slice answers, const char *code)
 
     return word.size == 0 || member_status_of(word) == MEMBER_PENDING;
 }
+
+bool application_is_approved(struct slice answers, const char *code)
+{
+    const enum member_status answer = member_status_of(application_answer(answers, code));
+
+    return answer == MEMBER_ACTIVE || answer == MEMBER_LAPSED || answer == MEMBER_SUSPENDED;
+}

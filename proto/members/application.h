@@ -54,6 +54,8 @@ const char *applies_to_format(const struct applies_to *list, char out[APPLIES_TO
 struct slice application_answer(struct slice answers, const char *code);
 /* Check whether that word is missing or "pending". */
 bool application_is_unanswered(struct slice answers, const char *code);
+/* Check whether the chapter has approved the person, who has not left it since. */
+bool application_is_approved(struct slice answers, const char *code);
 
 /* Cut the next "code:time" off the field "chapterd:applied".  Return false at its end. */
 bool application_next_time(struct slice *applied, char out_code[CODE_SIZE],

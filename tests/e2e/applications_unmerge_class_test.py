@@ -4,6 +4,7 @@
 from applications_unmerge_test import answer, has_links, merge, settle, undo
 from applying import becomes, linked, record, sign_up
 from federation import Federation, check, main
+from former import former_programs
 
 
 def terms(hq, person, status="active"):
@@ -194,8 +195,69 @@ def test_hq_sees_the_approval_only_after_the_undo():
         check(terms(hq, anna, "pending") == ("individual", None), record(hq, anna))
 
 
+def test_hq_decides_before_the_chapter_is_back():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=no-vote")
+        anna, bert = sign_up(hq, "Anna", "fr"), hq.add(name="Bert")["id"]
+        merge(hq, anna, bert)
+        answer(fr, anna, "active", "member_class=student", "kind=affiliate")
+        becomes(hq, anna, member_class="student")
+        fr.stop()
+        undo(hq, anna, bert)
+        hq.ctl("members", "edit", anna, "member_class=")
+        fr.start()
+        becomes(hq, anna, kind="affiliate", member_class=None)
+
+
+def test_the_kept_person_was_approved_before():
+    """The chapter keeps the other person's row, which is pending again before its link returns."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("classes", "set", "student=no-vote")
+        enter(fr, "Bert", status="pending")
+        anna, bert = sign_up(hq, "Anna", "fr"), sign_up(hq, "Bert", "fr")
+        has_links(fr, [anna, bert])
+        member = answer(fr, anna, "active")
+        terms(hq, anna)
+        answer(fr, anna, "active", "member_class=student")
+        merge(hq, anna, bert)
+        has_links(fr, [anna])
+        linked(fr, anna, name="Anna", hq_link="home")
+        undo(hq, anna, bert)
+        linked(fr, anna, id=member, hq_link="home")
+        check(terms(hq, anna) == ("individual", None), record(hq, anna))
+
+
+def test_a_chapter_of_version_1_8():
+    """It leaves the other person's member with the kept record."""
+    former = former_programs("1.8.0")
+    if former is None:
+        return
+    with Federation() as f:
+        hq = f.hq
+        f.bin = former
+        fr = f.join("fr")
+        hq.ctl("classes", "set", "student=no-vote")
+        f.agree()
+        member = enter(fr, "Bert", member_class="student", kind="affiliate")
+        anna, bert = sign_up(hq, "Anna", "fr"), sign_up(hq, "Bert", "fr")
+        becomes(hq, bert, kind="affiliate")
+        becomes(hq, anna, answers="fr:pending")
+        merge(hq, anna, bert)
+        has_links(fr, [anna])
+        linked(fr, anna, id=member, name="Anna", hq_link="home")
+        undo(hq, anna, bert)
+        linked(fr, anna, hq_version=record(hq, anna)["hq_version"])
+        settle(hq, fr)
+        f.agree()
+        check(terms(hq, anna) == ("individual", None), record(hq, anna))
+
+
 if __name__ == "__main__":
     main(test_the_kept_person_gets_their_own_class, test_the_undo_is_no_first_answer,
          test_a_merge_is_no_first_answer, test_an_approval_that_hq_had_not_seen,
          test_an_approval_during_the_merge, test_the_link_was_the_home_already,
-         test_hq_sees_the_approval_only_after_the_undo)
+         test_hq_sees_the_approval_only_after_the_undo,
+         test_hq_decides_before_the_chapter_is_back, test_the_kept_person_was_approved_before,
+         test_a_chapter_of_version_1_8)
