@@ -67,9 +67,13 @@ class Dated(Federation):
         for code in reversed(self.nodes):  # HQ last: it opens the day
             self.write_clock(code)
 
+    def await_daily_work(self):
+        """A new node begins today's work after up to 5 s, and then lapses expired members."""
+        self.hurry_to(self.now() + 6)
+
     def pass_a_day(self):
         """A day passes on machines that stay awake, so that their daily work is due."""
-        self.hurry_to(self.now() + 6)  # a new node begins today's work after up to 5 s
+        self.await_daily_work()
         self.ahead += DAY_S
         self.passed += DAY_S
         self.skipped += DAY_S

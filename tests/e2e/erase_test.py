@@ -234,7 +234,7 @@ def test_many_removals():
 def test_compact():
     with Dated() as f:
         fr = f.join("fr")
-        f.hurry_to(f.now() + 6)  # the daily work must not write between two measurements
+        f.await_daily_work()  # it must not write between two measurements
         results = fr.apply([{"op": "put", "fields": {"name": "N %d" % n, "notes": "x" * 1000}}
                             for n in range(3000)])
         fr.apply([{"op": "remove", "id": r["id"]} for r in results])

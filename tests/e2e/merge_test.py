@@ -118,6 +118,7 @@ def check_import_undo(f):
 
 def test_by_hand():
     with Dated() as f:
+        f.await_daily_work()  # some active members have expired
         check_import_undo(f)
         for part in (check_rule, check_undo, check_numbers, check_refusals, check_review):
             part(f.hq)
