@@ -121,6 +121,7 @@ def test_an_edited_export_renews():
 
 def test_undo_and_restore_are_exact():
     with Dated() as f:
+        f.await_daily_work()  # some active members have expired
         # The rule would reactivate the first when the date goes back, and lapse the second.
         ann = add(f.hq, name="Ann", status="lapsed", expires=FUTURE)
         bob = add(f.hq, name="Bob", status="active", expires=PAST)
@@ -136,6 +137,7 @@ def test_undo_and_restore_are_exact():
 
 def test_reviews_and_filling():
     with Dated() as f:
+        f.await_daily_work()  # some active members have expired
         ann = add(f.hq, name="Ann Bee", email="a@x.org", status="lapsed", expires=PAST)
         bob = add(f.hq, name="Bob Cox", email="b@x.org", status="suspended", expires=FUTURE)
         dan = add(f.hq, name="Dan Orr", email="d@x.org", expires=FUTURE)
