@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
-cmake_minimum_required(VERSION 3.22)
+# The project targets CMake 4.4 and GCC 16.  It must also build with the tools of a bare Debian 12,
+# which are CMake 3.25 and GCC 12.
+cmake_minimum_required(VERSION 3.25...4.4)
 project(chapterd VERSION 1.9.0 LANGUAGES C)
 
 option(CHAPTERD_WERROR "Treat warnings as errors (continuous integration)" OFF)
@@ -13,7 +15,7 @@ option(CHAPTERD_FUZZ "Build the fuzzers against libFuzzer (preset fuzz)" OFF)
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "" FORCE)
 endif()
-set(CMAKE_C_STANDARD 11)
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)

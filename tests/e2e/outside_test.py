@@ -71,7 +71,9 @@ def installed(folder, node):
     flags = run("pkg-config", "--cflags", "--libs", "chapterd-client",
                 env={"PKG_CONFIG_PATH": found[0]}).split()
     program = os.path.join(folder, "counts")
+    # The library is C23, but its header must not need that.
     run(os.environ.get("CC") or "cc", *os.environ.get("CFLAGS", "").split(),
+        "-std=c11", "-pedantic-errors",
         os.path.join(EXAMPLES, "counts.c"), "-o", program, *flags)
     check(counts(program, node) == "3 members", "built with pkg-config")
     program = build_project(os.path.join(folder, "found"), "find_package(chapterd 0.1 REQUIRED)",

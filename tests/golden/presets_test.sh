@@ -7,7 +7,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 cp "$here/../../CMakePresets.json" "$copy"
-printf 'cmake_minimum_required(VERSION 3.22)\nproject(presets LANGUAGES NONE)\n' >"$copy/CMakeLists.txt"
+printf 'cmake_minimum_required(VERSION 3.25)\nproject(presets LANGUAGES NONE)\n' >"$copy/CMakeLists.txt"
 cd "$copy"
 
 # configure EXPECTED [OPTION...]: configure, then check the value of BUILD_TESTING in the cache.
