@@ -16,7 +16,7 @@ MODULES = os.path.join(ROOT, "build/openapi/node_modules")
 
 def test_generated_client():
     if not os.path.exists(MODULES + "/.bin/oazapfts"):
-        return skip("the OpenAPI tools are not installed; tests/run --full installs them")
+        return skip("the OpenAPI tools are not installed; with Node.js 26, tests/run installs them")
     script = read("tests/e2e/api_generated.mjs")
     equal(set(re.findall(r"\bapi\.(\w+)\(", script)),
           {operation["operationId"] for operation in OPERATIONS.values()})

@@ -242,7 +242,7 @@ def run(*tests):
     if MISSING:
         skip_all("the packages chromium-driver and python3-selenium are not installed")
     if not os.path.exists(AXE):
-        skip("the accessibility checks need axe, which tests/run --full installs")
+        skip("the accessibility checks need axe, which tests/run installs with Node.js 26")
     with start_driver() as started:
         shared.append(started)
         main(*tests)
