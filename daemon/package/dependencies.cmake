@@ -59,7 +59,13 @@ chapterd_find_module(SODIUM libsodium>=1.0.18 libsodium-dev)
 # msgpack-c has had two names, each as a CMake package and as a pkg-config file.
 find_package(msgpack-c CONFIG QUIET)
 if(NOT TARGET msgpack-c)
-    find_package(msgpack CONFIG QUIET)
+    # The C++ library has the same package name, in a directory that sorts later.  CMake would
+    # try that one first.
+    block()
+        set(CMAKE_FIND_PACKAGE_SORT_ORDER NAME)
+        set(CMAKE_FIND_PACKAGE_SORT_DIRECTION ASC)
+        find_package(msgpack CONFIG QUIET)
+    endblock()
 endif()
 if(TARGET msgpack-c)
     set(CHAPTERD_MSGPACK msgpack-c)
