@@ -190,13 +190,12 @@ bool hq_links_find(struct node *node, uint32_t feed, const uint8_t hq_id[ID_SIZE
             get(node, feed, made, hq_id, false, out));
 }
 
-bool hq_links_has_other(struct node *node, const uint8_t hq_id[ID_SIZE],
-                        const uint8_t id[ID_SIZE])
+bool hq_links_find_other(struct node *node, const uint8_t hq_id[ID_SIZE],
+                         const uint8_t id[ID_SIZE], uint8_t other[ID_SIZE])
 {
     const uint32_t own = node->feeds->own;
     const struct id_entry *entry = NULL;
     struct linked_member member;
-    uint8_t other[ID_SIZE];
 
     application_member_id(hq_id, node->self->code, other);
     while (memcmp(other, id, ID_SIZE) == 0 || !hq_links_get(node, own, other, hq_id, &member)) {

@@ -55,8 +55,8 @@ bool hq_links_get(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
 /* Find the person's member in a feed.  Of several, the home wins, and then a current link. */
 bool hq_links_find(struct node *node, uint32_t feed, const uint8_t hq_id[ID_SIZE],
                    struct linked_member *out);
-/* Check whether the person has a member at this chapter other than `id`. */
-bool hq_links_has_other(struct node *node, const uint8_t hq_id[ID_SIZE],
-                        const uint8_t id[ID_SIZE]);
+/* Find a member of the person at this chapter other than `id`. */
+bool hq_links_find_other(struct node *node, const uint8_t hq_id[ID_SIZE],
+                         const uint8_t id[ID_SIZE], uint8_t other[ID_SIZE]);
 
 #endif

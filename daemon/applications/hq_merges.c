@@ -8,6 +8,7 @@
  * Reverting may separate more members than necessary.  The next pass then follows those merges
  * again that still hold. */
 #include "daemon/applications/hq_merges.h"
+#include "daemon/applications/hand_over.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
 #include "daemon/erasure/erase.h"
@@ -231,14 +232,13 @@ static bool is_answered_since(const struct note *note, const struct row *row)
            row->answer != note->answer;
 }
 
-static bool has_entry(const struct applicants_message *answer, const uint8_t hq_id[ID_SIZE])
+static bool find_entry(const struct hq_merges_answer *answer, const uint8_t hq_id[ID_SIZE],
+                       struct applicant *out)
 {
-    struct applicant entry;
-
     if (answer == NULL)
         return false;
-    for (struct applicants_message rest = *answer; applicant_next(&rest.entries, &entry);)
-        if (entry.version != 0 && memcmp(entry.hq_id, hq_id, ID_SIZE) == 0)
+    for (struct applicants_message rest = *answer->message; applicant_next(&rest.entries, out);)
+        if (out->version != 0 && memcmp(out->hq_id, hq_id, ID_SIZE) == 0)
             return true;
     return false;
 }
@@ -247,13 +247,15 @@ static bool has_entry(const struct applicants_message *answer, const uint8_t hq_
  * that member waits for HQ's entry, from which intake.c adds an applicant if it names this
  * chapter. */
 static bool awaits_entry(struct node *node, const uint8_t id[ID_SIZE], const struct row *row,
-                         const struct applicants_message *answer)
+                         const struct hq_merges_answer *answer)
 {
     const struct linked_person kept = link_facts_person(node, row->hq_id);
+    struct applicant entry;
+    uint8_t other[ID_SIZE];
 
     return kept.status == MEMBER_ACTIVE && memcmp(kept.id, row->hq_id, ID_SIZE) == 0 &&
-           !row->state.dropped && !hq_links_has_other(node, row->hq_id, id) &&
-           !has_entry(answer, row->hq_id);
+           !row->state.dropped && !hq_links_find_other(node, row->hq_id, id, other) &&
+           !find_entry(answer, row->hq_id, &entry);
 }
 
 /* HQ sends its entry for a member without a version. */
@@ -264,18 +266,59 @@ static enum status ask_for_entry(struct node *node, const uint8_t id[ID_SIZE],
     return row->version != 0 ? LINK_UPDATE(node, id, { HQ_VERSION_FIELD, "" }) : OK;
 }
 
+/* Read the entry that has the member as they were before the link followed. */
+static bool read_former(struct node *node, const uint8_t id[ID_SIZE], const struct note *note,
+                        struct history_entry *out)
+{
+    struct store_history_entry stored;
+
+    return store_next_history(&node->turn->txn, note->history, &stored) == OK &&
+           stored.number == note->history + 1 && history_read(stored.value, out) &&
+           memcmp(out->id, id, ID_SIZE) == 0;
+}
+
+/* Declining a reopened application changes only the date of the answer. */
+static bool is_declined_again(struct node *node, const uint8_t id[ID_SIZE],
+                              const struct note *note)
+{
+    struct slice values[TIERS_ALL];
+    struct history_entry former;
+
+    return !note->listed && note->answer == MEMBER_LEFT &&
+           read_former(node, id, note, &former) && typed_records_get_member(node, id, values) &&
+           !slice_equal(history_text(values, ANSWERED_FIELD),
+                        history_text(former.before, ANSWERED_FIELD));
+}
+
+/* Give the answer, and all edits since the link followed, to the kept record's own member.
+ * Return NOT_FOUND if that is impossible. */
+static enum status hand_over(struct node *node, const uint8_t id[ID_SIZE],
+                             const struct note *note, const struct hq_merges_answer *answer)
+{
+    struct history_entry former;
+    struct applicant entry;
+    uint8_t other[ID_SIZE];
+    enum status status;
+
+    if (!hq_links_find_other(node, note->kept, id, other) &&
+        find_entry(answer, note->kept, &entry) && read_former(node, id, note, &former) &&
+        (status = answer->add_applicant(node, entry)) != OK)
+        return status;
+    return hq_links_find_other(node, note->kept, id, other) &&
+                   read_former(node, id, note, &former)
+               ? hand_over_edits(node, id, former.before, other)
+               : NOT_FOUND;
+}
+
 /* Take HQ's former layer from the history, if that still has it.  HQ does not send one to a
  * chapter that the record no longer names. */
 static void write_former_layer(struct node *node, const uint8_t id[ID_SIZE],
                                const struct note *note, struct mp_writer *writer)
 {
-    struct store_history_entry stored;
     struct history_entry entry;
     struct layers layers;
 
-    if (store_next_history(&node->turn->txn, note->history, &stored) != OK ||
-        stored.number != note->history + 1 || !history_read(stored.value, &entry) ||
-        memcmp(entry.id, id, ID_SIZE) != 0)
+    if (!read_former(node, id, note, &entry))
         return;
     layers_read(entry.before, &layers);
     for (size_t i = 0; i < layers.count; i++)
@@ -329,7 +372,7 @@ enum outcome { NOTE_HOLDS, NOTE_SEPARATED, NOTE_WAITS, NOTE_DONE };
 
 /* Take the next step for a member whose merge is undone. */
 static enum status revert(struct node *node, const uint8_t id[ID_SIZE], const struct note *note,
-                          const struct applicants_message *answer, enum outcome *out)
+                          const struct hq_merges_answer *answer, enum outcome *out)
 {
     enum status status = link_may_write(node) ? separate(node, id, note->bulk) : REFUSED;
     struct row row;
@@ -340,11 +383,20 @@ static enum status revert(struct node *node, const uint8_t id[ID_SIZE], const st
     *out = NOTE_DONE;
     if (!read_row(node, id, &row) || memcmp(row.hq_id, note->kept, ID_SIZE) != 0)
         return OK;
-    if (is_answered_since(note, &row)) /* the member began as the other person's */
-        return borrowed_note(node, id, note->former, 1);
     if (awaits_entry(node, id, &row, answer)) {
         *out = NOTE_WAITS;
         return ask_for_entry(node, id, &row);
+    }
+    const bool is_answered = is_answered_since(note, &row);
+
+    if (is_answered || is_declined_again(node, id, note))
+        status = hand_over(node, id, note, answer);
+    if (status != OK && status != NOT_FOUND)
+        return status;
+    if (status == NOT_FOUND && is_answered) {
+        /* The member began as the other person's, who now needs a new applicant. */
+        node->linked->ask_again = true;
+        return borrowed_note(node, id, note->former, 1);
     }
     /* The entry that followed the merge has the member's own values. */
     if ((status = relink(node, id, note, row.state)) != OK ||
@@ -354,7 +406,7 @@ static enum status revert(struct node *node, const uint8_t id[ID_SIZE], const st
 }
 
 static enum status judge(struct node *node, const char *name, struct slice value,
-                         const struct applicants_message *answer, enum outcome *out)
+                         const struct hq_merges_answer *answer, enum outcome *out)
 {
     enum status status = OK;
     uint8_t id[ID_SIZE];
@@ -371,7 +423,7 @@ static enum status judge(struct node *node, const char *name, struct slice value
 }
 
 /* Return AGAIN if a member has come back, whom the index must read first. */
-static enum status revert_all(struct node *node, const struct applicants_message *answer)
+static enum status revert_all(struct node *node, const struct hq_merges_answer *answer)
 {
     char name[META_NAME_SIZE] = "";
     char newer[META_NAME_SIZE] = ""; /* a note that stays, and covers the member's older ones */
@@ -438,7 +490,7 @@ enum status hq_merges_revert(struct node *node)
     return status;
 }
 
-enum status hq_merges_release(struct node *node, const struct applicants_message *answer)
+enum status hq_merges_release(struct node *node, const struct hq_merges_answer *answer)
 {
     return node->hq_links->merges_wait ? revert_all(node, answer) : OK;
 }

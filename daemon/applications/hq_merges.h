@@ -26,10 +26,16 @@ enum status hq_merges_note_layer(struct node *node, const uint8_t id[ID_SIZE],
 /* Revert the merges that HQ has undone.  Return AGAIN if more remains, and REFUSED if members
  * may not change now. */
 enum status hq_merges_revert(struct node *node) MUST_CHECK;
-/* Finish that for the members who have waited for an entry of this answer.  The caller must
- * write the answer in the same turn. */
+
+/* HQ's answer, and a function that gives an entry's person a member, if they have applied. */
+struct hq_merges_answer {
+    const struct applicants_message *message;
+    enum status (*add_applicant)(struct node *node, struct applicant entry);
+};
+/* Finish reverting for the members who have waited for an entry of this answer.  The caller
+ * must write the answer in the same turn. */
 enum status hq_merges_release(struct node *node,
-                              const struct applicants_message *answer) MUST_CHECK;
+                              const struct hq_merges_answer *answer) MUST_CHECK;
 /* Check whether such a member is this person's, who then needs no new applicant. */
 bool hq_merges_will_return(struct node *node, const uint8_t hq_id[ID_SIZE]);
 

@@ -226,6 +226,16 @@ static enum status take_unlinked(struct node *node, const struct arrival *arriva
     return status == NOT_FOUND ? OK : status;
 }
 
+static enum status add_applicant(struct node *node, struct applicant entry)
+{
+    const struct arrival arrival = arrival_of(entry);
+
+    return arrival.has_layer && !arrival.state.dropped &&
+                   link_facts_person(node, entry.hq_id).status == MEMBER_ACTIVE
+               ? take_unlinked(node, &arrival)
+               : OK;
+}
+
 /* Set `*out_declined` if this chapter should be the home, but HQ has not seen the member's
  * present state.  An HQ without shares bills by that label (R29.8). */
 static enum status take(struct node *node, const struct arrival *arrival, bool *out_declined)
@@ -321,7 +331,7 @@ static enum status write_answer(struct node *node)
     if (status == OK)
         status = prepare_index(node, answer);
     if (status == OK)
-        status = hq_merges_release(node, &answer);
+        status = hq_merges_release(node, &(struct hq_merges_answer){ &answer, add_applicant });
     while (status == OK && applicant_next(&answer.entries, &entry)) {
         const struct arrival arrival = arrival_of(entry);
 

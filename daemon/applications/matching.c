@@ -85,21 +85,37 @@ static bool is_new_application(const struct linked_member *member)
     return member->status == MEMBER_PENDING && !member->matched;
 }
 
+/* A former member who has applied again is pending too, but has an answer. */
+static bool is_unanswered(struct node *node, const uint8_t id[ID_SIZE])
+{
+    struct slice values[TIERS_ALL];
+    struct chapter_view room;
+
+    return typed_records_get_member(node, id, values) &&
+           slice_is_text(history_text(history_chapter_view(values, &room), "status"),
+                         "pending");
+}
+
 /* Check whether `other` should be merged into `member`, which has the same "hq_id" (R29.14). */
 static bool gives_way(struct node *node, const struct linked_member *other,
                       const struct linked_member *member)
 {
     const bool is_listed = is_listed_row(node, member->id);
+    /* If HQ undoes its merge, later edits stay with the person whose name was shown. */
+    const uint64_t followed = hq_merges_followed_at(node, member->id);
+    const uint64_t other_followed = hq_merges_followed_at(node, other->id);
 
     if (is_listed != is_listed_row(node, other->id))
         return is_listed;
+    if (followed != other_followed && is_unanswered(node, member->id) &&
+        is_unanswered(node, other->id))
+        return other_followed > followed;
     if (!is_listed && is_new_application(member) != is_new_application(other))
         return is_new_application(other);
     if (!is_listed &&
         merge_rule_answer_rank(member->status) != merge_rule_answer_rank(other->status))
         return merge_rule_answer_rank(member->status) > merge_rule_answer_rank(other->status);
-    /* If HQ undoes its merge, later edits then stay with the person whose name was shown. */
-    return hq_merges_followed_at(node, other->id) > hq_merges_followed_at(node, member->id);
+    return other_followed > followed;
 }
 
 /* Before the upgrade, only the operator could have kept two such rows apart. */

@@ -90,6 +90,29 @@ def test_the_history_loses_the_erased_applicant_whom_a_member_began_as():
         check_erased(f, other, anna)
 
 
+def test_the_history_loses_the_edits_that_were_handed_over():
+    """Anna had left, and her member was approved under the other name.  Either may be erased."""
+    for erases_kept in True, False:
+        with Federation() as f:
+            hq, fr = f.hq, f.join("fr")
+            anna, erased = sign_up(hq, "Anna", "fr"), sign_up(hq, "Odile Quennevat", "fr")
+            keep, other = (erased, anna) if erases_kept else (anna, erased)
+            notes = {anna: "notes=Ask Anna", erased: "notes=Ask Quennevat"}
+            linked(fr, keep)
+            answer(fr, other, "left", notes[other])
+            merge(hq, keep, other)
+            has_links(fr, [keep])
+            answer(fr, keep, "active", notes[keep])
+            fr.stop()
+            undo(hq, keep, other)
+            hq.ctl("members", "erase", erased, check=False)
+            fr.start()
+            linked(fr, anna, name="Anna", notes="Ask Anna",
+                   status="left" if erases_kept else "active")
+            answer(fr, anna, "active")
+            check_erased(f, erased, anna)
+
+
 def test_the_kept_person_is_erased_before_the_chapter_hears_of_the_undo():
     """The chapter has merged two approved members, and has kept either one."""
     for is_listed in False, True:
@@ -172,6 +195,7 @@ if __name__ == "__main__":
     main(test_erasure_after_the_undo, test_the_history_loses_an_erased_persons_name,
          test_the_history_loses_an_erased_persons_details,
          test_the_history_loses_the_erased_applicant_whom_a_member_began_as,
+         test_the_history_loses_the_edits_that_were_handed_over,
          test_the_kept_person_is_erased_before_the_chapter_hears_of_the_undo,
          test_the_history_loses_the_values_that_filled_blanks_at_hq,
          test_the_other_person_is_not_taken_for_the_erased_one,

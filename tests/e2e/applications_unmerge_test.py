@@ -130,6 +130,72 @@ def test_changes_during_the_merge():
         linked(fr, gus, name="Gus", status="pending")
 
 
+def test_an_answer_during_the_merge_moves_no_details():
+    """The answer and the edits go to the person whose name was shown, and nothing else does."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        cases = [(kept, other, given) for kept in ("pending", "left")
+                 for other in ("pending", "left", "applies again")
+                 for given in ("active", "suspended", "left")
+                 if given != "left" or "left" not in (kept, other)]
+        pairs = [(sign_up(hq, f"Kept{number}", "fr"), sign_up(hq, f"Other{number}", "fr"))
+                 for number in range(len(cases))]
+        for (keep, other), (kept_status, other_status, _) in zip(pairs, cases):
+            answer(fr, keep, kept_status, "phone=5550101")
+            answer(fr, other, other_status.replace("applies again", "left"), "phone=5550102",
+                   "tags=board", "mail=no")
+        time.sleep(2.1)  # an answer is dated up to a second ahead
+        for (_, other), (_, other_status, _) in zip(pairs, cases):
+            if other_status == "applies again":
+                hq.ctl("members", "edit", other, "applies_to=none")
+                hq.ctl("members", "edit", other, "applies_to=fr")
+                linked(fr, other, status="pending")
+        expected = rows(fr)
+        ids = {row["hq_id"]: member for member, row in expected.items()}
+
+        for pair in pairs:
+            merge(hq, *pair)
+        has_links(fr, [keep for keep, _ in pairs])
+        for (keep, _), (_, _, given) in zip(pairs, cases):
+            answer(fr, keep, given, "expires=2099-12-31")
+            expected[ids[keep]].update(status=given, expires="2099-12-31")
+        for pair in pairs:
+            undo(hq, *pair)
+        has_rows(fr, expected)
+        for member in expected.values():
+            becomes(hq, member["hq_id"], answers="fr:" + member["status"])
+        fr.kill()
+        fr.start()
+        settle(hq, fr)
+        has_rows(fr, expected)
+
+
+def test_an_answer_for_someone_who_has_no_member_yet():
+    """The chapter hears of the kept person's application and of the merge together."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        others = [sign_up(hq, name, "fr") for name in ("Bert", "Dora")]
+        for other, status in zip(others, ("pending", "left")):
+            answer(fr, other, status, "phone=5550102", "mail=no")
+        before = rows(fr)
+        f.agree()
+        fr.stop()
+        kept = [sign_up(hq, name, "fr") for name in ("Anna", "Carl")]
+        for pair in zip(kept, others):
+            merge(hq, *pair)
+        fr.start()
+        has_links(fr, kept)
+        for number, pair in enumerate(zip(kept, others)):
+            answer(fr, pair[0], "active", "tags=new", f"external_id=N{number}")
+            undo(hq, *pair)
+        for number, person in enumerate(kept):
+            linked(fr, person, status="active", tags="new", external_id=f"N{number}", phone=None,
+                   mail=None)
+            becomes(hq, person, answers="fr:active", home="fr")
+        has_rows(fr, {**rows(fr), **before})
+        has_links(fr, kept + others)
+
+
 def test_of_two_equal_members_the_kept_record_keeps_the_id():
     """The order of the ids must not matter, so there are several pairs of each kind."""
     with Federation() as f:
@@ -337,6 +403,8 @@ def test_the_chapter_has_entered_the_kept_person():
 
 if __name__ == "__main__":
     main(test_every_pair_of_answers, test_changes_during_the_merge,
+         test_an_answer_during_the_merge_moves_no_details,
+         test_an_answer_for_someone_who_has_no_member_yet,
          test_of_two_equal_members_the_kept_record_keeps_the_id, test_several_merges,
          test_an_earlier_merge_stays, test_the_chapters_list_does_not_add_a_merged_member_again,
          test_a_decline_outlasts_the_other_persons_application,
