@@ -73,7 +73,8 @@ static enum status apply(struct node *node, struct write_op op, bool is_trial)
 }
 
 enum status hand_over_edits(struct node *node, const uint8_t from[ID_SIZE],
-                            const struct slice before[TIERS_ALL], const uint8_t to[ID_SIZE])
+                            const struct slice before[TIERS_ALL], const uint8_t to[ID_SIZE],
+                            bool is_answered)
 {
     CLEANUP(mp_writer_done) struct mp_writer back = { 0 };
     CLEANUP(mp_writer_done) struct mp_writer onward = { 0 };
@@ -82,12 +83,16 @@ enum status hand_over_edits(struct node *node, const uint8_t from[ID_SIZE],
 
     if (!typed_records_get_member(node, from, now))
         return NOT_FOUND;
-    if ((status = write_own_edit(now, before, &back)) != OK ||
-        (status = write_answer(before, now, &onward)) != OK)
+    if ((status = write_own_edit(now, before, &back)) != OK)
+        return status;
+    status =
+        is_answered ? write_answer(before, now, &onward) : write_own_edit(before, now, &onward);
+    if (status != OK)
         return status;
     const struct write_op take = write_op_put(FROM_UNDO, from, mp_writer_bytes(&back));
     struct write_op give = write_op_put(FROM_MERGE, to, mp_writer_bytes(&onward));
 
+    give.approves = is_answered;
     give.free_number = mp_map_get(give.fields, "external_id");
     if ((status = apply(node, take, true)) != OK || (status = apply(node, give, true)) != OK ||
         (status = apply(node, take, false)) != OK)

@@ -224,12 +224,11 @@ static enum status separate(struct node *node, const uint8_t id[ID_SIZE], uint64
     return merge_undo_last(node, present, after_bulk, HISTORY_BY_HQ);
 }
 
-/* An applicant has been shown with the kept record's details, so a new answer is about that
- * record.  But a row that the chapter has entered stays the person whom the chapter named. */
-static bool is_answered_since(const struct note *note, const struct row *row)
+/* An applicant has been shown with the kept record's details, so answers and edits are about
+ * that record.  But a row that the chapter has entered stays the person whom it named. */
+static bool was_applicant(const struct note *note)
 {
-    return !note->listed && (note->answer == MEMBER_PENDING || note->answer == MEMBER_LEFT) &&
-           row->answer != note->answer;
+    return !note->listed && (note->answer == MEMBER_PENDING || note->answer == MEMBER_LEFT);
 }
 
 static bool find_entry(const struct hq_merges_answer *answer, const uint8_t hq_id[ID_SIZE],
@@ -278,22 +277,22 @@ static bool read_former(struct node *node, const uint8_t id[ID_SIZE], const stru
 }
 
 /* Declining a reopened application changes only the date of the answer. */
-static bool is_declined_again(struct node *node, const uint8_t id[ID_SIZE],
-                              const struct note *note)
+static bool is_answered_since(struct node *node, const struct note *note, const struct row *row,
+                              const struct history_entry *former)
 {
     struct slice values[TIERS_ALL];
-    struct history_entry former;
 
-    return !note->listed && note->answer == MEMBER_LEFT &&
-           read_former(node, id, note, &former) && typed_records_get_member(node, id, values) &&
-           !slice_equal(history_text(values, ANSWERED_FIELD),
-                        history_text(former.before, ANSWERED_FIELD));
+    return row->answer != note->answer ||
+           (typed_records_get_member(node, former->id, values) &&
+            !slice_equal(history_text(values, ANSWERED_FIELD),
+                         history_text(former->before, ANSWERED_FIELD)));
 }
 
 /* Give the answer, and all edits since the link followed, to the kept record's own member.
  * Return NOT_FOUND if that is impossible. */
 static enum status hand_over(struct node *node, const uint8_t id[ID_SIZE],
-                             const struct note *note, const struct hq_merges_answer *answer)
+                             const struct note *note, const struct row *row,
+                             const struct hq_merges_answer *answer)
 {
     struct history_entry former;
     struct applicant entry;
@@ -304,10 +303,11 @@ static enum status hand_over(struct node *node, const uint8_t id[ID_SIZE],
         find_entry(answer, note->kept, &entry) && read_former(node, id, note, &former) &&
         (status = answer->add_applicant(node, entry)) != OK)
         return status;
-    return hq_links_find_other(node, note->kept, id, other) &&
-                   read_former(node, id, note, &former)
-               ? hand_over_edits(node, id, former.before, other)
-               : NOT_FOUND;
+    if (!hq_links_find_other(node, note->kept, id, other) ||
+        !read_former(node, id, note, &former))
+        return NOT_FOUND;
+    return hand_over_edits(node, id, former.before, other,
+                           is_answered_since(node, note, row, &former));
 }
 
 /* Take HQ's former layer from the history, if that still has it.  HQ does not send one to a
@@ -387,13 +387,10 @@ static enum status revert(struct node *node, const uint8_t id[ID_SIZE], const st
         *out = NOTE_WAITS;
         return ask_for_entry(node, id, &row);
     }
-    const bool is_answered = is_answered_since(note, &row);
-
-    if (is_answered || is_declined_again(node, id, note))
-        status = hand_over(node, id, note, answer);
+    status = was_applicant(note) ? hand_over(node, id, note, &row, answer) : OK;
     if (status != OK && status != NOT_FOUND)
         return status;
-    if (status == NOT_FOUND && is_answered) {
+    if (status == NOT_FOUND && row.answer != note->answer) {
         /* The member began as the other person's, who now needs a new applicant. */
         node->linked->ask_again = true;
         return borrowed_note(node, id, note->former, 1);

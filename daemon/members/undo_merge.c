@@ -145,6 +145,44 @@ static enum status settle_answer(struct node *node, const struct history_entry *
     return gate_apply(node, &op, who, &(struct write_result){ .status = OK });
 }
 
+/* --- an approval at a chapter ------------------------------------------------------------- */
+
+static enum member_status own_status(const struct slice values[TIERS_ALL])
+{
+    struct chapter_view room;
+
+    return member_status_of(history_text(history_chapter_view(values, &room), "status"));
+}
+
+bool undo_merge_finds_approval(struct node *node, const struct history_entry *change)
+{
+    struct slice now[TIERS_ALL];
+
+    return !node->self->is_hq && typed_records_get_member(node, change->id, now) &&
+           history_text(now, HQ_ID_FIELD).size != 0 &&
+           own_status(change->before) == MEMBER_PENDING && own_status(now) == MEMBER_ACTIVE;
+}
+
+/* An approval during the merge has filled in no date where the other person had one. */
+static enum status repeat_approval(struct node *node, const struct history_entry *change,
+                                   const char *who)
+{
+    struct slice now[TIERS_ALL];
+    struct mp_writer writer;
+    uint8_t bytes[32];
+
+    /* If the status has gone back, the approval was the other person's. */
+    if (!typed_records_get_member(node, change->id, now) || own_status(now) == MEMBER_PENDING)
+        return OK;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 1);
+    mp_write_key_text(&writer, "status", "active");
+    struct write_op op = write_op_put(FROM_MERGE, change->id, mp_writer_bytes(&writer));
+
+    op.approves = true;
+    return gate_apply(node, &op, who, &(struct write_result){ .status = OK });
+}
+
 /* --- the other hidden fields, and the history --------------------------------------------- */
 
 static void write_former(struct mp_writer *writer, const struct slice before[TIERS_ALL],
@@ -206,11 +244,14 @@ static enum status note_borrowed(struct node *node, const struct import *merge,
 }
 
 enum status undo_merge_finish(struct node *node, const struct import *merge,
-                              const struct history_entry *change, const char *who)
+                              const struct history_entry *change, bool was_approved,
+                              const char *who)
 {
     enum status status = put_hidden_back(node, change, who);
 
     if (status == OK)
         status = settle_answer(node, change, who);
+    if (status == OK && was_approved)
+        status = repeat_approval(node, change, who);
     return status == OK ? note_borrowed(node, merge, change->id) : status;
 }

@@ -15,6 +15,9 @@
 enum status undo_merge_begin(struct node *node, const struct import *merge,
                              const struct history_entry *change, const char *who) MUST_CHECK;
 enum status undo_merge_finish(struct node *node, const struct import *merge,
-                              const struct history_entry *change, const char *who) MUST_CHECK;
+                              const struct history_entry *change, bool was_approved,
+                              const char *who) MUST_CHECK;
+/* Call this before, to get `was_approved`: whether a chapter's applicant has become active. */
+bool undo_merge_finds_approval(struct node *node, const struct history_entry *change);
 
 #endif

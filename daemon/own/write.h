@@ -107,6 +107,7 @@ struct write_op {
     bool remove;
     bool again;      /* allow a put even if it matches an erased or moved person */
     bool trial;      /* only validate the change, without making it */
+    bool approves;   /* the put repeats an applicant's approval, and fills in missing dates */
     bool separates;  /* the put belongs to the undo of a merge */
     bool follows_hq; /* that undo follows the undo of a merge at HQ */
     enum record_age age;

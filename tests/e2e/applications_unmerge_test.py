@@ -196,6 +196,45 @@ def test_an_answer_for_someone_who_has_no_member_yet():
         has_links(fr, kept + others)
 
 
+def test_the_other_persons_dates_do_not_spoil_an_approval():
+    """The kept people end up with the dates of those who were approved without a merge."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        fr.ctl("members", "year", "ends=12-31")
+        cases = [*itertools.product(((), ("expires=2016-12-31",)), ("pending", "left"))]
+        people = [[sign_up(hq, f"{name}{number}", "fr") for name in ("Kept", "Other", "Twin")]
+                  for number in range(len(cases))]
+        for (keep, other, twin), (dates, status) in zip(people, cases):
+            answer(fr, keep, "pending", *dates)
+            answer(fr, twin, "pending", *dates)
+            answer(fr, other, status, "joined=2005-01-01", "expires=2099-12-31")
+            merge(hq, keep, other)
+        has_links(fr, [person for keep, _, twin in people for person in (keep, twin)])
+        for keep, other, twin in people:
+            answer(fr, twin, "active")
+            answer(fr, keep, "active")
+            undo(hq, keep, other)
+        for (keep, other, twin), (_, status) in zip(people, cases):
+            linked(fr, other, status=status, joined="2005-01-01", expires="2099-12-31")
+            linked(fr, keep, status="active", expires=linked(fr, twin)["expires"])
+            check(linked(fr, keep).get("joined", "") >= linked(fr, twin)["joined"], "no join date")
+
+
+def test_an_applicants_edits_go_to_the_name_that_was_shown():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        anna, bert = sign_up(hq, "Anna", "fr"), sign_up(hq, "Bert", "fr")
+        at_anna = linked(fr, anna)["id"]
+        at_bert = answer(fr, bert, "left", "phone=5550102")
+        expected = rows(fr)
+        merge(hq, anna, bert)
+        has_links(fr, [anna])
+        fr.ctl("members", "edit", at_bert, "phone=5550101")
+        undo(hq, anna, bert)
+        expected[at_anna]["phone"] = "5550101"
+        has_rows(fr, expected)
+
+
 def test_of_two_equal_members_the_kept_record_keeps_the_id():
     """The order of the ids must not matter, so there are several pairs of each kind."""
     with Federation() as f:
@@ -405,6 +444,8 @@ if __name__ == "__main__":
     main(test_every_pair_of_answers, test_changes_during_the_merge,
          test_an_answer_during_the_merge_moves_no_details,
          test_an_answer_for_someone_who_has_no_member_yet,
+         test_the_other_persons_dates_do_not_spoil_an_approval,
+         test_an_applicants_edits_go_to_the_name_that_was_shown,
          test_of_two_equal_members_the_kept_record_keeps_the_id, test_several_merges,
          test_an_earlier_merge_stays, test_the_chapters_list_does_not_add_a_merged_member_again,
          test_a_decline_outlasts_the_other_persons_application,
