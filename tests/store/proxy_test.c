@@ -327,12 +327,26 @@ static void test_answers_are_bounded(void **state)
     assert_int_equal(exchange(request, slice_of_text(""), true).trouble, TROUBLE_PROXY_INVALID);
 }
 
+static void test_unreadable_credentials(void **state)
+{
+    struct proxy_credentials credentials;
+
+    (void)state;
+    assert_string_equal(proxy_credentials_read("", &credentials), "the file does not exist");
+    assert_string_equal(proxy_credentials_read("/", &credentials),
+                        "the path names a directory");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_addresses),   cmocka_unit_test(test_no_proxy),
-        cmocka_unit_test(test_credentials), cmocka_unit_test(test_answers),
-        cmocka_unit_test(test_requests),    cmocka_unit_test(test_answers_are_bounded),
+        cmocka_unit_test(test_unreadable_credentials),
+        cmocka_unit_test(test_addresses),
+        cmocka_unit_test(test_no_proxy),
+        cmocka_unit_test(test_credentials),
+        cmocka_unit_test(test_answers),
+        cmocka_unit_test(test_requests),
+        cmocka_unit_test(test_answers_are_bounded),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

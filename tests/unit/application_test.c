@@ -92,9 +92,25 @@ static void test_a_signed_request_cannot_pass_for_an_answer(void **state)
     assert_int_equal(applicants_read(written, WIRE_APPLICANTS, &message), INVALID);
 }
 
+static void test_which_answers_are_approvals(void **state)
+{
+    const struct slice answers =
+        slice_of_text("be:active de:lapsed es:suspended fr:pending it:left lu:removed");
+
+    (void)state;
+    assert_true(application_is_approved(answers, "be"));
+    assert_true(application_is_approved(answers, "de"));
+    assert_true(application_is_approved(answers, "es"));
+    assert_false(application_is_approved(answers, "fr"));
+    assert_false(application_is_approved(answers, "it"));
+    assert_false(application_is_approved(answers, "lu"));
+    assert_false(application_is_approved(answers, "nl"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_which_answers_are_approvals),
         cmocka_unit_test(test_lists_of_chapters),
         cmocka_unit_test(test_one_list_includes_another),
         cmocka_unit_test(test_an_answer_belongs_to_a_whole_code),

@@ -134,9 +134,22 @@ static void test_changed_grace(void **state)
     }
 }
 
+static void test_a_vacancy_before_any_count_date(void **state)
+{
+    static const struct health_facts facts = { .today = 1000 };
+    static const struct rules rules = { .rule = { [RULE_OFFICES] = { true, 1, 1 } } };
+    struct health health;
+
+    (void)state;
+    health_judge(&rules, &facts, &health);
+    assert_int_equal(health.state, HEALTH_AT_RISK);
+    assert_int_equal(health.since, facts.today);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = { cmocka_unit_test(test_since_when),
+    const struct CMUnitTest tests[] = { cmocka_unit_test(test_a_vacancy_before_any_count_date),
+                                        cmocka_unit_test(test_since_when),
                                         cmocka_unit_test(test_changed_rules),
                                         cmocka_unit_test(test_changed_grace) };
 
