@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """Download an encrypted backup from the web server, and move a chapter with it."""
 
+import contextlib
 import json
 import os
 import socket
@@ -80,7 +81,11 @@ def stall(page):
 def test_slow_and_repeated_downloads():
     def held():
         folder = "/proc/%d/fd/" % hq.process.pid
-        return sum("/download" in os.path.realpath(folder + x) for x in os.listdir(folder))
+        count = 0
+        for descriptor in os.listdir(folder):
+            with contextlib.suppress(FileNotFoundError):  # it was closed
+                count += "/download" in os.readlink(folder + descriptor)
+        return count
 
     limit_quarantine(0)  # this would affect later cases, so this one is the last
     with Federation() as f, page_of(f.hq) as page:
