@@ -48,7 +48,7 @@ struct note {
     bool listed;
 };
 
-/* What a member's row says now. */
+/* What a member's row says. */
 struct row {
     uint8_t hq_id[ID_SIZE];
     enum member_status answer;
@@ -57,18 +57,23 @@ struct row {
     bool listed;
 };
 
-static bool read_row(struct node *node, const uint8_t id[ID_SIZE], struct row *row)
+static bool read_version(const struct node *node, const uint8_t id[ID_SIZE],
+                         const struct slice values[TIERS_ALL], struct row *row)
 {
-    struct slice values[TIERS_ALL];
     struct chapter_view room;
 
-    if (!typed_records_get_member(node, id, values))
-        return false;
     row->answer = member_status_of(history_text(history_chapter_view(values, &room), "status"));
     row->version = application_version(values[TIER_HQ]);
     row->state = link_state_of(values[TIER_HQ]);
     row->listed = link_is_listed(node->self->code, id, values);
     return uuid_parse(history_text(values, HQ_ID_FIELD), row->hq_id);
+}
+
+static bool read_row(struct node *node, const uint8_t id[ID_SIZE], struct row *row)
+{
+    struct slice values[TIERS_ALL];
+
+    return typed_records_get_member(node, id, values) && read_version(node, id, values, row);
 }
 
 /* --- the notes ---------------------------------------------------------------------------- */
@@ -105,11 +110,16 @@ static bool decode(struct slice value, struct note *note)
     return mp_reader_finish(&reader) == OK;
 }
 
-static enum status put(struct store_txn *txn, const char *name, const struct note *note)
+/* `seq` is this chapter's sequence number before the link follows. */
+static enum status put(struct store_txn *txn, const uint8_t id[ID_SIZE], uint64_t seq,
+                       const struct note *note)
 {
     uint8_t bytes[NOTE_SIZE_MAX];
+    char name[META_NAME_SIZE];
     struct mp_writer writer;
 
+    prefix_of(id, name);
+    text_add(name, sizeof name, "%020" PRIu64, UINT64_MAX - seq);
     mp_writer_init(&writer, bytes, sizeof bytes);
     mp_write_array(&writer, 8);
     mp_write_bin(&writer, note->former, ID_SIZE);
@@ -124,10 +134,21 @@ static enum status put(struct store_txn *txn, const char *name, const struct not
     return store_put_meta(txn, name, mp_writer_bytes(&writer));
 }
 
+static struct note note_of(const struct row *row, const uint8_t kept[ID_SIZE])
+{
+    struct note note = { .answer = row->answer,
+                         .applied_s = row->state.applied_s,
+                         .dropped = row->state.dropped,
+                         .listed = row->listed };
+
+    memcpy(note.former, row->hq_id, ID_SIZE);
+    memcpy(note.kept, kept, ID_SIZE);
+    return note;
+}
+
 enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
                            const uint8_t kept[ID_SIZE])
 {
-    char name[META_NAME_SIZE];
     struct store_txn *txn;
     struct row row;
 
@@ -137,19 +158,48 @@ enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
         return node->turn->error;
     if (!read_row(node, id, &row))
         return OK;
-    struct note note = { .answer = row.answer,
-                         .applied_s = row.state.applied_s,
-                         .dropped = row.state.dropped,
-                         .listed = row.listed };
+    struct note note = note_of(&row, kept);
     enum status status = store_get_meta_uint(txn, META_BULKS, &note.bulk);
 
     if (status == OK)
         status = store_last_history(txn, &note.history);
-    memcpy(note.former, row.hq_id, ID_SIZE);
-    memcpy(note.kept, kept, ID_SIZE);
-    prefix_of(id, name);
-    text_add(name, sizeof name, "%020" PRIu64, UINT64_MAX - feeds_own_mark(node)->seq);
-    return status == OK ? put(txn, name, &note) : status;
+    return status == OK ? put(txn, id, feeds_own_mark(node)->seq, &note) : status;
+}
+
+static bool has_note(struct store_txn *txn, const uint8_t id[ID_SIZE], uint64_t history)
+{
+    char prefix[META_NAME_SIZE];
+    char name[META_NAME_SIZE] = "";
+    struct slice value;
+    struct note note;
+
+    prefix_of(id, prefix);
+    while (store_next_meta(txn, prefix, name, name, &value) == OK)
+        if (decode(value, &note) && note.history == history)
+            return true;
+    return false;
+}
+
+enum status hq_merges_note_earlier(struct node *node, uint64_t number, uint64_t bulk,
+                                   const uint8_t kept[ID_SIZE])
+{
+    struct store_txn *txn = &node->turn->txn;
+    struct store_history_entry stored;
+    struct history_entry entry;
+    struct row row;
+    const enum status status = store_next_history(txn, number - 1, &stored);
+
+    if (status != OK)
+        return status;
+    if (!history_read(stored.value, &entry) ||
+        !read_version(node, entry.id, entry.before, &row))
+        return STORE_DAMAGED;
+    struct note note = note_of(&row, kept);
+
+    note.bulk = bulk;
+    note.history = number - 1;
+    return has_note(txn, entry.id, note.history) ? OK
+                                                 : put(txn, entry.id, entry.seq - 1, &note);
 }
 
 enum status hq_merges_follow(struct node *node, const uint8_t kept[ID_SIZE])

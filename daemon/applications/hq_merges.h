@@ -15,6 +15,10 @@ struct node;
  * REFUSED if members may not change now. */
 enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
                            const uint8_t kept[ID_SIZE]) MUST_CHECK;
+/* Do the same for a link that has followed in history entry `number`, unless it has a note.
+ * `bulk` is the number of the chapter's newest bulk change at that time. */
+enum status hq_merges_note_earlier(struct node *node, uint64_t number, uint64_t bulk,
+                                   const uint8_t kept[ID_SIZE]) MUST_CHECK;
 /* Let the links of the records that were merged into `kept` follow now, so that its entry adds
  * no applicant.  That applicant would come back if HQ undid the merge. */
 enum status hq_merges_follow(struct node *node, const uint8_t kept[ID_SIZE]) MUST_CHECK;

@@ -150,6 +150,18 @@ static enum status collect_direct(struct node *node, const struct trail_stop *ke
     return OK;
 }
 
+uint64_t merges_seq(struct node *node, const struct trail_stop *other)
+{
+    uint8_t id[ID_SIZE];
+    struct change link;
+
+    erased_record_id(RECORD_DEPARTURE, other->member, id);
+    return typed_records_get(node, feeds_find(node, other->chapter), RECORD_DEPARTURE, id,
+                             &link)
+               ? link.seq
+               : 0;
+}
+
 enum status merges_latest(struct node *node, const uint8_t keep[ID_SIZE],
                           uint8_t out_other[ID_SIZE])
 {
@@ -159,13 +171,10 @@ enum status merges_latest(struct node *node, const uint8_t keep[ID_SIZE],
     uint64_t latest = 0;
 
     for (size_t i = 0; i < merged.count && status == OK; i++) {
-        uint8_t id[ID_SIZE];
-        struct change link;
+        const uint64_t seq = merges_seq(node, &merged.list[i]);
 
-        erased_record_id(RECORD_DEPARTURE, merged.list[i].member, id);
-        if (typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, id, &link) &&
-            link.seq > latest) {
-            latest = link.seq;
+        if (seq > latest) {
+            latest = seq;
             memcpy(out_other, merged.list[i].member, ID_SIZE);
         }
     }

@@ -151,6 +151,44 @@ enum status borrowed_follow_hq(struct node *node, const uint8_t member[ID_SIZE],
     return status;
 }
 
+/* Add a note about a merge that holds, or let the present one begin as early. */
+static enum status extend(struct store_txn *txn, const struct note *wanted)
+{
+    char prefix[META_NAME_SIZE];
+    char name[META_NAME_SIZE] = "";
+    struct slice value;
+    struct note note;
+    enum status status;
+
+    prefix_of(wanted->member, prefix);
+    while ((status = store_next_meta(txn, prefix, name, name, &value)) == OK)
+        if (decode(value, &note) && note.last == STILL_MERGED &&
+            memcmp(note.other, wanted->other, ID_SIZE) == 0)
+            return wanted->first < note.first ? put(txn, name, wanted) : OK;
+    return status == NOT_FOUND ? add(txn, wanted, wanted->first - 1) : status;
+}
+
+enum status borrowed_note_earlier(struct node *node, const uint8_t member[ID_SIZE],
+                                  const uint8_t hq_id[ID_SIZE], uint64_t version,
+                                  uint64_t number)
+{
+    const struct trail_stop record = trail_at("hq", hq_id);
+    struct merged_records merged; /* large, so only its count is set */
+    struct note note = { .first = number, .last = STILL_MERGED };
+    enum status status;
+
+    merged.count = 0;
+    status = merges_collect(node, &record, &merged);
+    for (size_t i = 0; i < merged.count && status == OK; i++) {
+        if (version < merges_seq(node, &merged.list[i]))
+            continue;
+        erased_record_id(RECORD_ERASURE, member, note.member);
+        erased_record_id(RECORD_ERASURE, merged.list[i].member, note.other);
+        status = extend(&node->turn->txn, &note);
+    }
+    return status;
+}
+
 bool borrowed_covers(struct store_txn *txn, const uint8_t member[ID_SIZE], uint64_t number)
 {
     char prefix[META_NAME_SIZE];

@@ -20,6 +20,11 @@ enum status borrowed_note(struct node *node, const uint8_t member[ID_SIZE],
  * merged into `hq_id`.  Set `*out_ended` if such a merge has been undone. */
 enum status borrowed_follow_hq(struct node *node, const uint8_t member[ID_SIZE],
                                const uint8_t hq_id[ID_SIZE], bool *out_ended) MUST_CHECK;
+/* Do the same for a layer that an older version has written.  History entry `number` has
+ * `version` of HQ's record, or will have it. */
+enum status borrowed_note_earlier(struct node *node, const uint8_t member[ID_SIZE],
+                                  const uint8_t hq_id[ID_SIZE], uint64_t version,
+                                  uint64_t number) MUST_CHECK;
 /* Check whether this entry of the member's history is from a merge that has been undone. */
 bool borrowed_covers(struct store_txn *txn, const uint8_t member[ID_SIZE], uint64_t number);
 /* Check whether either person of any note has been erased. */

@@ -6,8 +6,8 @@
 #include "daemon/members/authors.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/turn/boot.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/array.h"
@@ -154,25 +154,12 @@ static enum status drop_orphans(struct node *node)
 
 static enum status catch_up(struct node *node)
 {
-    struct store_txn *txn = &node->turn->txn;
-    uint64_t noted = 0;
-    enum status status = store_get_meta_uint(txn, META_EDITS_BOOT, &noted);
+    const enum status status = drop_orphans(node);
 
-    if (status == OK && (noted == 0 || noted + 1 < node->self->boot) &&
-        (status = drop_orphans(node)) == OK)
-        status = read_history(node);
-    return status == OK ? store_put_meta_uint(txn, META_EDITS_BOOT, node->self->boot) : status;
+    return status == OK ? read_history(node) : status;
 }
 
 enum status earlier_edits_load(struct node *node)
 {
-    struct store_txn *txn = &node->turn->txn;
-    enum status status;
-
-    store_abort(txn);
-    if ((status = store_begin_write(node->turn->store, txn)) == OK &&
-        (status = catch_up(node)) == OK)
-        status = store_commit_turn(txn);
-    store_abort(txn);
-    return status == NO_SPACE || status == STORE_DAMAGED ? OK : status;
+    return boot_catch_up(node, META_EDITS_BOOT, catch_up);
 }

@@ -10,7 +10,6 @@
 
 struct node;
 
-/* If the disk is full or the history is damaged, the next start tries again. */
 enum status earlier_edits_load(struct node *node) MUST_CHECK;
 
 #endif

@@ -307,9 +307,8 @@ enum status merge_separate(struct node *node, const struct import *bulk, struct 
     return turn_check(node, status);
 }
 
-/* Find the bulk change that has merged `other` away, unless it is `after_bulk` or earlier. */
-static enum status find_merge(struct node *node, const uint8_t other[ID_SIZE],
-                              uint64_t after_bulk, struct import *out)
+enum status merge_find(struct node *node, const uint8_t other[ID_SIZE], uint64_t after_bulk,
+                       struct import *out)
 {
     struct history_entry removal;
     enum status status;
@@ -339,7 +338,7 @@ enum status merge_undo_last(struct node *node, const uint8_t keep[ID_SIZE], uint
     enum status status;
 
     if ((status = merges_latest(node, keep, other)) != OK ||
-        (status = find_merge(node, other, after_bulk, &undo.undone)) != OK)
+        (status = merge_find(node, other, after_bulk, &undo.undone)) != OK)
         return status;
     if (strcmp(undo.undone.who, who) != 0)
         return NOT_FOUND;

@@ -52,6 +52,9 @@ enum status merge_removal(struct store_txn *txn, const struct import *bulk,
  * undo.h then reverts the edit of the kept member. */
 enum status merge_separate(struct node *node, const struct import *bulk, struct import *by,
                            const char *who, struct write_result *out_result) MUST_CHECK;
+/* Find the bulk change that has merged `other` away, unless it is `after_bulk` or earlier. */
+enum status merge_find(struct node *node, const uint8_t other[ID_SIZE], uint64_t after_bulk,
+                       struct import *out) MUST_CHECK;
 /* Undo the last merge into `keep`, if `who` made it after the bulk change `after_bulk`.  Fields
  * that were edited since stay.  Returns NOT_FOUND if there is no such merge to undo. */
 enum status merge_undo_last(struct node *node, const uint8_t keep[ID_SIZE], uint64_t after_bulk,

@@ -73,3 +73,21 @@ enum status boot_count(struct node *node)
     full_note(node, status);
     return OK;
 }
+
+enum status boot_catch_up(struct node *node, const char *marker,
+                          enum status (*catch_up)(struct node *node))
+{
+    struct store_txn *txn = &node->turn->txn;
+    uint64_t noted = 0;
+    enum status status;
+
+    store_abort(txn);
+    if ((status = store_begin_write(node->turn->store, txn)) == OK &&
+        (status = store_get_meta_uint(txn, marker, &noted)) == OK &&
+        (noted == 0 || noted + 1 < node->self->boot))
+        status = catch_up(node);
+    if (status == OK && (status = store_put_meta_uint(txn, marker, node->self->boot)) == OK)
+        status = store_commit_turn(txn);
+    store_abort(txn);
+    return status == NO_SPACE || status == STORE_DAMAGED ? OK : status;
+}

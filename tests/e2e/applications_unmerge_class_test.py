@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: MPL-2.0
 """After HQ has undone a merge, each person has the class and the kind that are their own."""
 
-from applications_unmerge_test import answer, has_links, merge, settle, undo
 from applying import becomes, linked, record, sign_up
 from federation import Federation, check, main
 from former import former_programs
+from unmerging import answer, has_links, merge, settle, undo
 
 
 def terms(hq, person, status="active"):

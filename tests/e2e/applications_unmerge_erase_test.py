@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: MPL-2.0
 """After an undone merge, an erasure covers one person in full and spares the other."""
 
-from applications_unmerge_test import answer, has_links, merge, undo
 from applying import linked, sign_up
 from erase_reach_test import holders, when_done
 from federation import CLEARED, Federation, check, main, wait_until
+from unmerging import answer, has_links, merge, undo
 
 
 def test_erasure_after_the_undo():

@@ -6,50 +6,8 @@ import os
 import time
 
 from applying import becomes, linked, members, sign_up
-from federation import MENDED, Federation, check, main, wait_until
-
-ANSWERS = "pending", "active", "left", "suspended"
-COMPARED = "hq_id", "name", "email", "status", "phone", "tags", "expires", "mail"
-
-
-def rows(chapter):
-    return {m["id"]: {name: m.get(name) for name in COMPARED} for m in members(chapter)}
-
-
-def has_rows(chapter, expected):
-    def differences():
-        found = rows(chapter)
-        return [(expected.get(key), found.get(key)) for key in {*expected, *found}
-                if expected.get(key) != found.get(key)]
-    deadline = time.monotonic() + MENDED
-    while (different := differences()) and time.monotonic() < deadline:
-        time.sleep(0.1)
-    check(not different, different)
-
-
-def has_links(chapter, people):
-    wait_until(lambda: sorted(m.get("hq_id", "") for m in members(chapter)) == sorted(people),
-               MENDED, "each person has one member")
-
-
-def answer(chapter, person, status, *fields):
-    member = linked(chapter, person)["id"]
-    chapter.ctl("members", "edit", member, "status=" + status, *fields)
-    return member
-
-
-def settle(hq, chapter):
-    """Wait until the chapter has had HQ's entries for all earlier changes."""
-    last = sign_up(hq, f"Last {time.monotonic_ns()}", chapter.code)
-    chapter.ctl("members", "remove", linked(chapter, last)["id"])
-
-
-def merge(hq, keep, other):
-    hq.ctl("members", "merge", keep, other)
-
-
-def undo(hq, keep, other):
-    hq.ctl("members", "merge", keep, other, "--undo")
+from federation import Federation, check, main
+from unmerging import ANSWERS, answer, has_links, has_rows, merge, rows, settle, undo
 
 
 def test_every_pair_of_answers():

@@ -1,0 +1,198 @@
+# SPDX-License-Identifier: MPL-2.0
+"""HQ undoes a merge that the chapter has followed before its upgrade from version 1.8.0."""
+
+import contextlib
+import itertools
+
+from applying import becomes, linked, members, sign_up
+from erase_reach_test import holders, when_done
+from federation import BIN, CLEARED, Federation, check, main, wait_until
+from former import former_programs
+from unmerging import ANSWERS, answer, has_links, has_rows, merge, rows, settle, undo
+
+
+@contextlib.contextmanager
+def old_federation(former):
+    with Federation().using(former) as f:
+        yield f, f.hq, f.join("fr")
+
+
+def restart(node, programs=BIN):
+    node.stop()
+    node.bin = programs
+    node.start()
+
+
+def test_every_pair_of_answers():
+    """The chapter is offline during the undo, and hears of it at its first start."""
+    if not (former := former_programs("1.8.0")):
+        return
+    with old_federation(former) as (f, hq, fr):
+        cases = [*itertools.product((*ANSWERS, "listed"), repeat=2)]
+        pairs = []
+        for number, answers in enumerate(cases):
+            names = f"Kept{number}", f"Other{number}"
+            for name, given in zip(names, answers):
+                if given == "listed":
+                    fr.add(name=name, email=name.lower() + "@example.org")
+            pairs.append([sign_up(hq, name, "fr") for name in names])
+        for (keep, other), answers in zip(pairs, cases):
+            kept_status, other_status = (x.replace("listed", "active") for x in answers)
+            answer(fr, keep, kept_status, "tags=board")
+            answer(fr, other, other_status, "phone=5550100", "mail=no", "expires=2099-12-31")
+        before = rows(fr)
+        for pair in pairs:
+            merge(hq, *pair)
+        has_links(fr, [keep for keep, _ in pairs])
+        f.agree()
+        fr.kill()
+        restart(hq)
+        for pair in pairs:
+            undo(hq, *pair)
+        restart(fr)
+        has_rows(fr, before)
+        for member in before.values():
+            becomes(hq, member["hq_id"], answers="fr:" + member["status"])
+        f.agree()
+        f.verify_all()
+
+
+def test_merges_of_both_versions():
+    """The history is read again after each downgrade, and only HQ's merges are undone."""
+    if not (former := former_programs("1.8.0")):
+        return
+    with old_federation(former) as (f, hq, fr):
+        names = "Anna", "Twin", "Bert", "Carl", "Dora"
+        anna, twin, bert, carl, dora = (sign_up(hq, name, "fr") for name in names)
+        answer(fr, twin, "active", "city=Lyon")
+        answer(fr, anna, "pending", "phone=5550100")
+        answer(fr, bert, "pending", "tags=board")
+        answer(fr, carl, "left", "mail=no")
+        linked(fr, dora)
+        restart(hq)
+        people = [anna, twin, bert, carl, dora]
+        steps = []
+        for programs, keep, other in ((former, anna, twin), (former, bert, anna), (BIN, carl, bert),
+                                      (former, dora, carl)):
+            restart(fr, programs)
+            steps.append((keep, other, rows(fr)))
+            merge(hq, keep, other)
+            people.remove(other)
+            has_links(fr, people)
+            settle(hq, fr)
+        merged = rows(fr)
+        restart(fr)
+        settle(hq, fr)
+        has_rows(fr, merged)
+        for keep, other, before in reversed(steps):
+            undo(hq, keep, other)
+            has_rows(fr, before)
+
+
+def test_the_kept_record_never_applied():
+    """Version 1.8.0 adds an applicant for that record, and then merges the two members."""
+    if not (former := former_programs("1.8.0")):
+        return
+    with old_federation(former) as (f, hq, fr):
+        pairs = [(hq.add(name=f"Quennevat{number}")["id"], sign_up(hq, f"Other{number}", "fr"))
+                 for number in range(8)]
+        for (_, other), status in zip(pairs, ANSWERS * 2):
+            answer(fr, other, status)
+        before = rows(fr)
+        # That happens to about every second merge, which arrives between two passes over the links.
+        for keep, other in pairs:
+            merge(hq, keep, other)
+            linked(fr, keep)
+        has_links(fr, [keep for keep, _ in pairs])
+        restart(hq)
+        restart(fr)
+        for pair in pairs:
+            undo(hq, *pair)
+        has_rows(fr, before)
+
+        hq.ctl("members", "edit", pairs[1][0], "applies_to=fr")
+        applicant = linked(fr, pairs[1][0], name="Quennevat1", status="pending")["id"]
+        check(applicant not in before, "the applicant has taken someone else's member")
+        for keep, _ in pairs:
+            hq.ctl("members", "erase", keep, check=False)
+        wait_until(lambda: not holders(f), CLEARED, "no file holds the kept people")
+        has_rows(fr, before)
+
+
+def test_the_history_loses_the_values_that_filled_blanks_at_hq():
+    if not (former := former_programs("1.8.0")):
+        return
+    with old_federation(former) as (f, hq, fr):
+        anna = hq.add(name="Anna", applies_to="fr")["id"]
+        at_anna = answer(fr, anna, "active", "phone=5550100")
+        answer(fr, anna, "active", "phone=5550101")
+        other = hq.add(name="Someone", email="quennevat@example.org")["id"]
+        merge(hq, anna, other)
+        linked(fr, anna, email="quennevat@example.org")
+        answer(fr, anna, "active", "phone=5550102")
+        restart(hq)
+        restart(fr)
+        undo(hq, anna, other)
+        linked(fr, anna, email=None, phone="5550102")
+        check(holders(f), "the test is void")
+        check(when_done(hq, other)["clean"], "the report has an exception")
+        wait_until(lambda: not holders(f, other), CLEARED, "no file holds the person")
+        check("5550100" in fr.ctl("members", "history", at_anna)[1], "earlier entries stay")
+
+
+def test_the_upgrade_leaves_an_undone_merge_alone():
+    """The secretary has sorted the two people out by hand, and HQ has merged them again."""
+    if not (former := former_programs("1.8.0")):
+        return
+    with old_federation(former) as (f, hq, fr):
+        names = "Anna", "Bert", "Carl", "Dora"
+        anna, bert, carl, dora = (sign_up(hq, name, "fr") for name in names)
+        pairs = (anna, bert), (carl, dora)
+        for keep, other in pairs:
+            linked(fr, keep)
+            answer(fr, other, "active", "phone=5550100")
+            merge(hq, keep, other)
+        has_links(fr, [anna, carl])
+        for keep, other in pairs:
+            undo(hq, keep, other)
+            answer(fr, keep, "active", "phone=5550101")
+            answer(fr, other, "active", "phone=5550100")
+        before = rows(fr)
+        merge(hq, carl, dora)
+        has_links(fr, [anna, bert, carl])
+        restart(hq)
+        restart(fr)
+        undo(hq, carl, dora)
+        has_rows(fr, before)
+        settle(hq, fr)
+        has_rows(fr, before)
+
+
+def test_a_link_that_has_come_back():
+    """HQ has merged in the wrong direction first.  The link has then moved twice."""
+    if not (former := former_programs("1.8.0")):
+        return
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        anna, bert = hq.add(name="Anna")["id"], sign_up(hq, "Bert", "fr")
+        answer(fr, bert, "active", "phone=5550100")
+        before = rows(fr)
+        merge(hq, anna, bert)
+        has_links(fr, [anna])
+        undo(hq, anna, bert)
+        has_rows(fr, before)
+        merge(hq, bert, anna)
+        f.agree()
+        restart(fr, former)
+        restart(fr)
+        undo(hq, bert, anna)
+        settle(hq, fr)
+        has_rows(fr, before)
+        check(len(members(fr)) == 1, members(fr))
+
+
+if __name__ == "__main__":
+    main(test_every_pair_of_answers, test_merges_of_both_versions,
+         test_the_kept_record_never_applied,
+         test_the_history_loses_the_values_that_filled_blanks_at_hq,
+         test_the_upgrade_leaves_an_undone_merge_alone, test_a_link_that_has_come_back)
