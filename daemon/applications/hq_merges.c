@@ -250,14 +250,18 @@ static bool is_undone(struct node *node, const struct note *note)
            (former.status != MEMBER_NONE || former.removed || former.erased);
 }
 
-/* Check whether the member, or the one whom they are merged into, still has a link. */
-static bool is_needed(struct node *node, const uint8_t id[ID_SIZE])
+/* Check whether the member is removed, but may yet be restored with both people's details. */
+static bool may_come_back(struct node *node, const uint8_t id[ID_SIZE], const struct note *note)
 {
-    uint8_t present[ID_SIZE];
-    struct row row;
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    enum erased_how erased = ERASED_NOT;
+    struct store_row row;
 
-    memcpy(present, id, ID_SIZE);
-    return merges_resolve(node, present) != OK || read_row(node, present, &row);
+    return store_get_row(&node->turn->txn, generation, id, &row) == OK &&
+           value_is_removal(row.value[TIER_FEDERATION]) &&
+           erased_find(node, ERASED_ID, slice_of(id, ID_SIZE), &erased) == OK &&
+           erased == ERASED_NOT && !link_facts_person(node, note->former).erased &&
+           !link_facts_person(node, note->kept).erased;
 }
 
 /* Undo the last merge that has followed from HQ's.  Return NOT_FOUND if there is none, or if
@@ -452,6 +456,32 @@ static enum status revert(struct node *node, const uint8_t id[ID_SIZE], const st
     return forget_application(node, note);
 }
 
+/* Judge a note by the member, or by the one whom they are merged into. */
+static enum status follow_note(struct node *node, const uint8_t id[ID_SIZE],
+                               const struct note *note, const struct hq_merges_answer *answer,
+                               enum outcome *out)
+{
+    uint8_t present[ID_SIZE];
+    struct row row;
+
+    memcpy(present, id, ID_SIZE);
+    *out = NOTE_HOLDS;
+    if (merges_resolve(node, present) != OK)
+        return OK;
+    if (!read_row(node, present, &row)) {
+        *out = may_come_back(node, present, note) ? NOTE_HOLDS : NOTE_DONE;
+        return OK;
+    }
+    if (!is_undone(node, note))
+        return OK;
+    /* The former record's applicant can get the id of a removed member. */
+    if (memcmp(present, id, ID_SIZE) == 0 && memcmp(row.hq_id, note->former, ID_SIZE) == 0) {
+        *out = NOTE_DONE;
+        return OK;
+    }
+    return revert(node, id, note, answer, out);
+}
+
 static enum status judge(struct node *node, const char *name, struct slice value,
                          const struct hq_merges_answer *answer, enum outcome *out)
 {
@@ -459,10 +489,9 @@ static enum status judge(struct node *node, const char *name, struct slice value
     uint8_t id[ID_SIZE];
     struct note note;
 
-    *out = member_of(name, id) && decode(value, &note) && is_needed(node, id) ? NOTE_HOLDS
-                                                                              : NOTE_DONE;
-    if (*out == NOTE_HOLDS && is_undone(node, &note))
-        status = revert(node, id, &note, answer, out);
+    *out = NOTE_DONE;
+    if (member_of(name, id) && decode(value, &note))
+        status = follow_note(node, id, &note, answer, out);
     if (status != OK || *out != NOTE_DONE)
         return status;
     return turn_write(node) == NULL ? node->turn->error

@@ -398,6 +398,36 @@ def test_the_chapter_has_entered_the_kept_person():
         has_rows(fr, before)
 
 
+def test_a_member_is_removed_and_restored():
+    """The secretary restores the member before or after the undo, or never."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        pairs = [(sign_up(hq, f"Kept{number}", "fr"), sign_up(hq, f"Other{number}", "fr"))
+                 for number in range(4)]
+        for (keep, other), status in zip(pairs, ("pending", "active", "active", "pending")):
+            answer(fr, keep, status, "tags=board")
+            answer(fr, other, "active", "phone=5550100")
+        expected = rows(fr)
+        gone = linked(fr, pairs[3][0])["id"]
+        for pair in pairs:
+            merge(hq, *pair)
+        has_links(fr, [keep for keep, _ in pairs])
+        removed = [linked(fr, keep)["id"] for keep, _ in pairs]
+        for member in removed:
+            fr.ctl("members", "remove", member)
+        settle(hq, fr)
+        for member in removed[:2]:
+            fr.ctl("members", "restore", member)
+        for pair in pairs:
+            undo(hq, *pair)
+        for _, other in pairs[2:]:
+            linked(fr, other, status="pending", phone=None)
+        fr.ctl("members", "restore", removed[2])
+        del expected[gone]
+        expected[removed[3]].update(status="pending", phone=None)
+        has_rows(fr, expected)
+
+
 if __name__ == "__main__":
     main(test_every_pair_of_answers, test_changes_during_the_merge,
          test_an_answer_during_the_merge_moves_no_details,
@@ -409,4 +439,4 @@ if __name__ == "__main__":
          test_a_decline_outlasts_the_other_persons_application,
          test_a_former_member_gets_their_name_back,
          test_the_kept_record_never_had_a_member, test_the_kept_record_never_applied,
-         test_the_chapter_has_entered_the_kept_person)
+         test_the_chapter_has_entered_the_kept_person, test_a_member_is_removed_and_restored)
