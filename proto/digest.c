@@ -126,6 +126,12 @@ void digest_subtract(struct digest_sum *sum, const char *origin, enum tier tier,
     digest_add_count(sum, tier, change, -1);
 }
 
+bool digest_sum_equal(const struct digest_sum *a, const struct digest_sum *b)
+{
+    return a->count == b->count && a->bytes == b->bytes &&
+           memcmp(a->lanes, b->lanes, sizeof a->lanes) == 0;
+}
+
 void digest_of(const struct digest_sum *sum, enum tier tier, uint8_t out_digest[HASH_SIZE])
 {
     static const uint8_t tag[16] = "chapterd sum 1";

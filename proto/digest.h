@@ -42,6 +42,7 @@ uint64_t digest_leaf_bytes(enum tier tier, const struct change *change);
 /* Compute the BLAKE2b hash of a, b and c in a row. */
 void digest_parts(uint8_t *out, size_t size, struct slice a, struct slice b, struct slice c);
 void digest_sum_clear(struct digest_sum *sum);
+bool digest_sum_equal(const struct digest_sum *a, const struct digest_sum *b);
 /* Add a record to the sum, or subtract it.  change->tiers must include tier. */
 void digest_add(struct digest_sum *sum, const char *origin, enum tier tier,
                 const struct change *change);

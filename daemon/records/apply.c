@@ -187,26 +187,43 @@ static bool is_forgotten(const struct change *change, const struct head *head)
     return change->seq <= head->horizon && value_is_removal(change->value[tier]);
 }
 
-/* R13.8 */
-static enum status validate_list(struct node *node, struct node_feed *feed, unsigned tiers,
-                                 const struct head *head, struct change_source *source,
-                                 struct validation *validation)
+enum status apply_begin(struct node *node, uint32_t index, unsigned tiers,
+                        const struct head *head, struct validation *out_validation)
 {
+    const struct node_feed *feed = node->feeds->list[index];
+    uint64_t from[TIERS_PUBLISHED];
+    enum status status = OK;
+
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
+        from[tier] = feed->replica.feed.tier[tier].seq;
+        if (feed->replica.tier[tier].damaged) /* R13.11: only a generation switch repairs it */
+            tiers &= ~(1u << tier);
+    }
+    validate_init(out_validation, feed->replica.feed.origin, tiers, from, head->seq);
+    if (tiers != 0 && turn_write(node) == NULL)
+        return node->turn->error;
+    FOR_TIERS (tier, tiers)
+        if (status == OK)
+            status = store_get_sum(&node->turn->txn, feed->stored.tier[tier].generation,
+                                   (enum tier)tier, &out_validation->sum[tier]);
+    return status;
+}
+
+/* R13.8 */
+enum status apply_validate(struct node *node, uint32_t index, const struct head *head,
+                           struct change_source *source, struct validation *validation)
+{
+    struct node_feed *feed = node->feeds->list[index];
     const bool other_history = crosses_epochs(feed, head) || generations_apart(feed);
     struct change change;
     size_t count = 0;
     bool taken = false;
     enum status status;
 
-    FOR_TIERS (tier, tiers) {
-        status = store_get_sum(&node->turn->txn, feed->stored.tier[tier].generation,
-                               (enum tier)tier, &validation->sum[tier]);
-        if (status != OK)
-            return status;
-    }
+    if (validation->tiers == 0 || validation->contradiction)
+        return OK;
     id_set_clear(node->turn->id_set);
     feed->met_other_history = false;
-    source->rewind(source->context);
     while (source->next(source->context, &change)) {
         struct row_version old;
 
@@ -228,11 +245,6 @@ static enum status validate_list(struct node *node, struct node_feed *feed, unsi
             return OK;
         }
         validate_change(validation, &change, &old);
-    }
-    FOR_TIERS (tier, tiers) {
-        status = validate_horizon(node, feed, tier, head, source, validation);
-        if (status != OK)
-            return status;
     }
     return OK;
 }
@@ -537,44 +549,49 @@ enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
     return OK;
 }
 
-enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
-                       const struct head *head, struct slice envelope,
-                       struct change_source *source, unsigned *out_applied,
-                       unsigned *out_paused)
+enum status apply_finish(struct node *node, uint32_t index, const struct head *head,
+                         struct slice envelope, struct change_source *source,
+                         struct validation *validation, unsigned *out_applied,
+                         unsigned *out_paused)
 {
     struct node_feed *feed = node->feeds->list[index];
-    uint64_t from[TIERS_PUBLISHED];
-    struct validation validation;
+    const unsigned tiers = validation->tiers;
     unsigned good;
     enum status status;
 
-    *out_paused = 0;
-    for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
-        from[tier] = feed->replica.feed.tier[tier].seq;
-        if (feed->replica.tier[tier].damaged) /* R13.11: only a generation switch repairs it */
-            tiers &= ~(1u << tier);
-    }
-    if (tiers == 0) {
-        *out_applied = 0;
-        return OK;
-    }
-    if (turn_write(node) == NULL)
-        return node->turn->error;
-    validate_init(&validation, feed->replica.feed.origin, tiers, from, head->seq);
-    if ((status = validate_list(node, feed, tiers, head, source, &validation)) != OK)
-        return turn_check(node, status);
-    good = BUG(DIGEST_NOT_COMPARED) ? tiers : validate_verdict(&validation, head);
-    if (BUG(LOWER_HEAD_TAKEN) && head->seq < from[TIER_FEDERATION])
+    FOR_TIERS (tier, tiers)
+        if (!validation->contradiction &&
+            (status = validate_horizon(node, feed, tier, head, source, validation)) != OK)
+            return turn_check(node, status);
+    good = BUG(DIGEST_NOT_COMPARED) ? tiers : validate_verdict(validation, head);
+    if (BUG(LOWER_HEAD_TAKEN) && head->seq < validation->from[TIER_FEDERATION])
         good = tiers;
-    *out_paused = quota_over_bytes(&feed->quota, good, validation.sum);
+    *out_paused = quota_over_bytes(&feed->quota, good, validation->sum);
     good &= ~*out_paused;
     if (good != 0) {
-        if ((status = put_list(node, index, good, head, source, &validation)) != OK ||
+        if ((status = put_list(node, index, good, head, source, validation)) != OK ||
             (status = apply_advance(node, index, good, head, envelope)) != OK)
             return turn_check(node, status);
     }
     *out_applied = good;
     return OK;
+}
+
+enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
+                       const struct head *head, struct slice envelope,
+                       struct change_source *source, unsigned *out_applied,
+                       unsigned *out_paused)
+{
+    struct validation validation;
+    enum status status;
+
+    *out_paused = 0;
+    source->rewind(source->context);
+    if ((status = apply_begin(node, index, tiers, head, &validation)) != OK ||
+        (status = apply_validate(node, index, head, source, &validation)) != OK)
+        return turn_check(node, status);
+    return apply_finish(node, index, head, envelope, source, &validation, out_applied,
+                        out_paused);
 }
 
 /* --- switching generations ---------------------------------------------------------------- */

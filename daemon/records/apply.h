@@ -17,6 +17,7 @@ struct head;
 struct node;
 struct row_version;
 struct store_txn;
+struct validation;
 
 #define HORIZON_BATCH 256 /* tombstones read at a time */
 
@@ -39,6 +40,18 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
                        const struct head *head, struct slice envelope,
                        struct change_source *source, unsigned *out_applied,
                        unsigned *out_paused) MUST_CHECK;
+/* Do the same in steps, for a validation that takes several turns.  Each call of
+ * apply_validate() reads on until the source ends.  The feed's rows must not change between the
+ * first step and the last. */
+enum status apply_begin(struct node *node, uint32_t index, unsigned tiers,
+                        const struct head *head, struct validation *out_validation) MUST_CHECK;
+enum status apply_validate(struct node *node, uint32_t index, const struct head *head,
+                           struct change_source *source,
+                           struct validation *validation) MUST_CHECK;
+enum status apply_finish(struct node *node, uint32_t index, const struct head *head,
+                         struct slice envelope, struct change_source *source,
+                         struct validation *validation, unsigned *out_applied,
+                         unsigned *out_paused) MUST_CHECK;
 /* Switch the tiers to the rows that were staged under a new generation. The previous generation
  * is discarded or retained (retained.h). */
 enum status apply_switch_generation(struct node *node, uint32_t index, unsigned tiers,

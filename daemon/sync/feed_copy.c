@@ -115,12 +115,6 @@ static enum status hash_rows(struct node *node, struct feed_copy *copy,
     return status == OK && count == node->self->config.rows_per_slice ? AGAIN : status;
 }
 
-static bool is_same_sum(const struct digest_sum *a, const struct digest_sum *b)
-{
-    return a->count == b->count && a->bytes == b->bytes &&
-           memcmp(a->lanes, b->lanes, sizeof a->lanes) == 0;
-}
-
 /* Check whether the derived sums describe the staged rows, and give the head. */
 static bool derived_sums_hold(struct node *node, const struct node_feed *feed, unsigned tiers,
                               const struct head *head)
@@ -135,7 +129,8 @@ static bool derived_sums_hold(struct node *node, const struct node_feed *feed, u
     FOR_TIERS (tier, tiers) {
         if (feed->replica.tier[tier].damaged) /* the rows are known to differ from their sum */
             return false;
-        if (!is_same_sum(&validation.sum[tier], &copy->local[tier])) /* as after a redaction */
+        if (!digest_sum_equal(&validation.sum[tier],
+                              &copy->local[tier])) /* as after a redaction */
             return false;
     }
     memcpy(validation.sum, copy->sums, sizeof validation.sum);
@@ -143,18 +138,15 @@ static bool derived_sums_hold(struct node *node, const struct node_feed *feed, u
 }
 
 static enum status continue_copy(struct node *node, struct node_feed *feed,
-                                 struct store_staging *staging)
+                                 struct store_staging *staging, const struct head *head)
 {
     struct feed_copy *copy = feed->copy;
-    struct head head;
     enum status status;
 
     if (copy->is_hashing)
         return hash_rows(node, copy, staging);
-    if (head_read(signed_head_bytes(&staging->head), &head) != OK)
-        return STORE_DAMAGED;
-    if ((status = copy_rows(node, feed, staging, &head)) != OK ||
-        derived_sums_hold(node, feed, staging->tiers, &head))
+    if ((status = copy_rows(node, feed, staging, head)) != OK ||
+        derived_sums_hold(node, feed, staging->tiers, head))
         return status;
     copy->is_hashing = true;
     memset(copy->sums, 0, sizeof copy->sums);
@@ -162,11 +154,11 @@ static enum status continue_copy(struct node *node, struct node_feed *feed,
 }
 
 enum status feed_copy_slice(struct node *node, struct node_feed *feed,
-                            struct store_staging *staging)
+                            struct store_staging *staging, const struct head *head)
 {
     enum status status = feed->copy == NULL ? begin(node, feed, staging) : OK;
 
     if (status == OK)
-        status = continue_copy(node, feed, staging);
+        status = continue_copy(node, feed, staging, head);
     return status == OK ? staged_rows_put_sums(node, staging, feed->copy->sums) : status;
 }

@@ -20,6 +20,6 @@ struct node_feed;
  * OK once the generation has all its rows and sums.  Returns MISMATCH if a staged record has
  * the same sequence number as a different local one (R13.8, step 1). */
 enum status feed_copy_slice(struct node *node, struct node_feed *feed,
-                            struct store_staging *staging) MUST_CHECK;
+                            struct store_staging *staging, const struct head *head) MUST_CHECK;
 
 #endif

@@ -9,11 +9,11 @@
 #include "daemon/records/apply.h"
 #include "daemon/records/recount.h"
 #include "daemon/records/reminders.h"
-#include "daemon/records/rows.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/events.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/feed_copy.h"
+#include "daemon/sync/staged_list.h"
 #include "daemon/sync/staged_rows.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -27,9 +27,9 @@
 
 #include <string.h>
 
-#define MERGE_SHARE 16 /* a feed is worth copying if one row in this many has changed */
-/* To avoid copying a large feed, a turn applies up to this multiple of the usual changes. */
-#define LONG_TURN_FACTOR 4
+#define COPY_SHARE 4 /* copying a feed is faster if one row in this many has changed */
+/* A turn that need not validate the changes stores up to this multiple of the usual number. */
+#define VALIDATED_FACTOR 2
 #define COMPACT_SHARE 16 /* compact after replacing one byte in this many of the store */
 
 /* --- staging chunks ----------------------------------------------------------------------- */
@@ -89,54 +89,7 @@ static enum status stage_chunk(struct node *node, uint32_t peer,
     return store_put_staging(&node->turn->txn, out_staging);
 }
 
-/* --- staged rows as a source of changes --------------------------------------------------- */
-
-struct staging_source {
-    struct rows *rows;
-    struct node *node;
-    uint32_t generation;
-};
-
-static bool source_next(void *context, struct change *out_change)
-{
-    struct staging_source *source = context;
-
-    return rows_next(source->rows, out_change);
-}
-
-static void source_rewind(void *context)
-{
-    struct staging_source *source = context;
-
-    rows_rewind(source->rows);
-}
-
-static bool source_has(void *context, const uint8_t id[ID_SIZE])
-{
-    struct staging_source *source = context;
-    struct store_row row;
-
-    return store_get_row(&source->node->turn->txn, source->generation, id, &row) == OK;
-}
-
-static enum status apply_staging(struct node *node, uint32_t index, unsigned tiers,
-                                 const struct store_staging *staging, const struct head *head,
-                                 unsigned *out_applied, unsigned *out_paused)
-{
-    struct rows *rows = rows_open(node, staging->generation, staging->tiers, 0);
-    struct staging_source source = { rows, node, staging->generation };
-    struct change_source list = { source_next, source_rewind, source_has, &source };
-    enum status status;
-
-    if (rows == NULL)
-        return turn_check(node, NO_MEMORY);
-    status = apply_list(node, index, tiers, head, signed_head_bytes(&staging->head), &list,
-                        out_applied, out_paused);
-    if (status == OK)
-        status = rows_status(rows);
-    rows_close(&rows);
-    return turn_check(node, status);
-}
+/* --- judging a snapshot ------------------------------------------------------------------- */
 
 static unsigned staging_verdict(struct node *node, const struct store_staging *staging,
                                 const struct head *head)
@@ -267,22 +220,18 @@ static void switch_generation(struct node *node, uint32_t index, unsigned tiers,
                      store_delete_staging(&node->turn->txn, staging->origin, staging->tiers));
 }
 
-/* Check whether to copy the unchanged local rows into the staged generation, in slices, instead
- * of applying the delta in one turn. That keeps the node responsive, but costs as much as the
- * whole feed. It copies whole rows, so all the staged tiers must share one local generation. */
-static bool must_merge(const struct node *node, const struct node_feed *feed,
-                       const struct store_staging *staging, unsigned tiers,
-                       const struct head *head)
+/* A change in both tiers takes about twice as long as one in a single tier. */
+static uint64_t work_of(const struct store_staging *staging)
 {
-    const uint64_t turn_max = node->self->config.delta_one_turn_max;
-    const bool is_long =
-        staging->rows > LONG_TURN_FACTOR * turn_max ||
-        (staging->rows > turn_max &&
-         staging->rows > head->count[answer_leading_tier(tiers)] / MERGE_SHARE);
+    return staging->tiers == TIERS_BOTH ? 2 * staging->rows : staging->rows;
+}
 
-    return is_long && staging->since != 0 && tiers == staging->tiers &&
-           (tiers != TIERS_BOTH ||
-            feed->stored.tier[0].generation == feed->stored.tier[1].generation);
+/* Check whether the staged rows are a delta that one turn cannot validate and apply. */
+static bool is_long_delta(const struct node *node, const struct store_staging *staging,
+                          unsigned tiers)
+{
+    return staging->since != 0 && tiers == staging->tiers &&
+           work_of(staging) > node->self->config.delta_one_turn_max;
 }
 
 /* Replace the local rows with a snapshot, in each tier that matches the head. */
@@ -303,15 +252,18 @@ static void finish_by_switch(struct node *node, uint32_t peer, uint32_t index, u
     events_unpark(node, index);
 }
 
-/* Validate the staged list against the local rows, and apply it in this turn. */
+/* Apply the staged list to the local rows in this turn.  `validation` is NULL if the list has
+ * yet to be validated. */
 static void finish_by_apply(struct node *node, uint32_t peer, uint32_t index, unsigned tiers,
-                            const struct store_staging *staging, const struct head *head)
+                            const struct store_staging *staging, const struct head *head,
+                            struct validation *validation)
 {
     unsigned applied = 0;
     unsigned paused = 0;
     unsigned wrong;
 
-    if (apply_staging(node, index, tiers, staging, head, &applied, &paused) != OK)
+    if (staged_list_apply(node, index, tiers, staging, head, validation, &applied, &paused) !=
+        OK)
         return;
     answer_pauses(node, index, paused);
     wrong = tiers & ~paused & ~applied;
@@ -358,10 +310,10 @@ static void finish_staging(struct node *node, uint32_t peer, uint32_t index,
             replacing |= 1u << tier;
     if (replacing != 0)
         finish_by_switch(node, peer, index, replacing, staging, &head);
-    else if (must_merge(node, feed, staging, tiers, &head))
+    else if (is_long_delta(node, staging, tiers))
         feed->building = true; /* staging_merge_slice() continues */
     else
-        finish_by_apply(node, peer, index, tiers, staging, &head);
+        finish_by_apply(node, peer, index, tiers, staging, &head, NULL);
 }
 
 /* R12.10: Sequence numbers must also ascend from one chunk to the next. */
@@ -427,25 +379,40 @@ void staging_add_chunk(struct node *node, uint32_t peer, uint32_t index,
 
 /* --- long deltas -------------------------------------------------------------------------- */
 
-static void merge_ends(struct node *node, uint32_t index, const struct store_staging *staging,
-                       bool merged)
+/* Check whether to copy the unchanged local rows into the staged generation, instead of
+ * applying the delta to them.  No turn is long then, but it costs as much as the whole feed.
+ * Whole rows are copied, so all the staged tiers must share one local generation. */
+static bool must_copy(const struct node *node, const struct node_feed *feed,
+                      const struct store_staging *staging, const struct head *head)
 {
-    struct node_feed *feed = node->feeds->list[index];
-    const struct roster_node *from = roster_find_key(node, staging->peer);
-    const uint32_t peer = from != NULL ? feeds_make_peer(node, from->entry.code) : NO_PEER;
-    struct head head;
-    unsigned good = 0;
-    unsigned paused = 0;
+    const uint64_t turn_max = node->self->config.delta_one_turn_max;
 
-    feeds_end_building(feed);
-    if (merged && head_read(signed_head_bytes(&staging->head), &head) == OK)
-        good = staging_verdict(node, staging, &head);
-    paused = staging_paused(node, index, staging, good);
+    return (work_of(staging) > VALIDATED_FACTOR * turn_max ||
+            staging->rows > head->count[answer_leading_tier(staging->tiers)] / COPY_SHARE) &&
+           (staging->tiers != TIERS_BOTH ||
+            feed->stored.tier[0].generation == feed->stored.tier[1].generation);
+}
+
+static uint32_t sender_of(struct node *node, const struct store_staging *staging)
+{
+    const struct roster_node *from = roster_find_key(node, staging->peer);
+
+    return from != NULL ? feeds_make_peer(node, from->entry.code) : NO_PEER;
+}
+
+static void finish_copy(struct node *node, uint32_t index, const struct store_staging *staging,
+                        const struct head *head, bool is_complete)
+{
+    const uint32_t peer = sender_of(node, staging);
+    const unsigned good = is_complete ? staging_verdict(node, staging, head) : 0;
+    const unsigned paused = staging_paused(node, index, staging, good);
+
+    feeds_end_building(node->feeds->list[index]);
     if (paused != 0) {
         answer_pauses(node, index, staging->tiers);
         (void)answer_drop_staging(node, staging);
     } else if (good == staging->tiers) {
-        switch_generation(node, index, good, staging, &head);
+        switch_generation(node, index, good, staging, head);
     } else {
         if (peer != NO_PEER)
             answer_mismatched(node, peer, index, staging->tiers & ~good);
@@ -454,6 +421,30 @@ static void merge_ends(struct node *node, uint32_t index, const struct store_sta
         (void)answer_drop_staging(node, staging);
     }
     events_unpark(node, index);
+}
+
+/* Return AGAIN if more remains. */
+static enum status merge_slice(struct node *node, uint32_t index, struct store_staging *staging)
+{
+    struct node_feed *feed = node->feeds->list[index];
+    struct validation validation;
+    struct head head;
+    enum status status;
+
+    if (head_read(signed_head_bytes(&staging->head), &head) != OK)
+        return STORE_DAMAGED;
+    if (must_copy(node, feed, staging, &head)) {
+        if ((status = feed_copy_slice(node, feed, staging, &head)) != OK && status != MISMATCH)
+            return status;
+        finish_copy(node, index, staging, &head, status == OK);
+        return OK;
+    }
+    if ((status = staged_list_validate_slice(node, index, staging, &head, &validation)) != OK)
+        return status;
+    feeds_end_building(feed);
+    finish_by_apply(node, sender_of(node, staging), index, staging->tiers, staging, &head,
+                    &validation);
+    return OK;
 }
 
 /* Find the feed's completely received staging entry, for any set of tiers. */
@@ -485,11 +476,8 @@ bool staging_merge_slice(struct node *node)
             feeds_end_building(feed);
             continue;
         }
-        status = feed_copy_slice(node, feed, &staging);
-        if (status == AGAIN)
+        if ((status = merge_slice(node, (uint32_t)i, &staging)) == AGAIN)
             more = true;
-        else if (status == OK || status == MISMATCH)
-            merge_ends(node, (uint32_t)i, &staging, status == OK);
         else if (turn_check(node, status) != OK)
             return false;
     }

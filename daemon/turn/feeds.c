@@ -33,6 +33,8 @@ void feeds_end_building(struct node_feed *feed)
     feed->building = false;
     free(feed->copy);
     feed->copy = NULL;
+    free(feed->progress);
+    feed->progress = NULL;
 }
 
 static void step(struct node *node, const struct replica_input *input,

@@ -30,9 +30,11 @@ struct node_feed {
     struct parked_event *parked;
     size_t parked_count;
     size_t parked_bytes;
-    int64_t file_until_ms;  /* the next chunk of a file is expected until then */
-    bool building;          /* a long delta is being merged, and nothing else may be applied */
-    struct feed_copy *copy; /* the progress of that merge (sync/feed_copy.h), or NULL */
+    int64_t file_until_ms; /* the next chunk of a file is expected until then */
+    bool building;         /* a long delta is being merged, and nothing else may be applied */
+    /* The progress of that merge: sync/feed_copy.h or sync/staged_list.h.  Each may be NULL. */
+    struct feed_copy *copy;
+    struct staged_progress *progress;
     bool unparking;
     uint64_t staging_bytes;      /* bytes received of the answer that is being staged */
     struct signed_head unproven; /* the last head that no known key had signed */
@@ -108,7 +110,7 @@ uint32_t feeds_find_peer(const struct node *node, const char *code);
 uint32_t feeds_make_peer(struct node *node, const char *code);
 void feeds_drop_parked(struct node_feed *feed);
 void feeds_forget_beat(struct node_feed *feed);
-/* Clear `building`, and free `copy`. */
+/* Clear `building`, and free `copy` and `progress`. */
 void feeds_end_building(struct node_feed *feed);
 /* Schedule the hint, the heartbeat and the version vector that follow when a feed advances. */
 void feeds_advanced(struct node *node, uint32_t index);

@@ -97,7 +97,7 @@ def test_two_builds():
     run = subprocess.run(
         [sys.executable, os.path.join(HERE, "compare.py"), BIN, BIN, "--members", "100", "--runs",
          "1", "--seconds", "1"], capture_output=True, text=True, timeout=200 * SLOW)
-    check(run.returncode == 0 and len(re.findall(r"\| \d+\.\d\d \|\n", run.stdout)) == 8,
+    check(run.returncode == 0 and len(re.findall(r"\| \d+\.\d\d \|\n", run.stdout)) == 11,
           run.stdout + run.stderr)
 
 

@@ -20,12 +20,13 @@ from typing import Callable
 from figures import spread
 from measures import LONG, MERGE_SECONDS, QUIET_SECONDS, program
 from rows import COLUMNS, batches, foreign_id, write_rows
-from federation import Federation, Node, wait_until
+from federation import Federation, Node, fit_marker, wait_until
 from usage import settle
 
 SINGLE_WRITES = 4000  # enough to use up a link's allowance of single events
 BATCH = 4000
 CATCH_UPS = 5  # in each run, which gives their median
+CATCH_UPS_AT_HQ = 3
 
 
 def milliseconds(work: Callable[[], object]) -> float:
@@ -47,6 +48,7 @@ class Run:
         self.fr.ctl("tiers", "set", *(f"{name}=federation" for name in COLUMNS.split(",")
                                       if name not in ("kind", "status")))
         self.times: dict[str, list[float]] = {}
+        self.longest_wait_ms = 0.0  # of a request during the last wait_for()
         self.rest()
 
     def note(self, name: str, time_ms: float) -> None:
@@ -54,7 +56,14 @@ class Run:
 
     def wait_for(self, node: Node) -> None:
         head = self.fr.feeds()["fr"]
-        wait_until(lambda: node.feeds().get("fr") == head, LONG, f"{node.code} follows", 0.01)
+        self.longest_wait_ms = 0.0
+
+        def follows() -> bool:
+            begun = time.monotonic()
+            found = node.feeds().get("fr")
+            self.longest_wait_ms = max(self.longest_wait_ms, 1e3 * (time.monotonic() - begun))
+            return found == head
+        wait_until(follows, LONG, f"{node.code} follows", 0.01)
 
     def rest(self) -> None:
         self.f.agree(LONG)
@@ -86,9 +95,11 @@ class Run:
         lu = self.f.join("lu", start=False)
         self.note("First sync of a new chapter", milliseconds(lambda: self.wait_for(lu.start())))
         self.rest()
-        lu.stop()
-        shutil.copytree(lu.dir, lu.dir + ".behind")
-        os.sync()
+        for node in lu, self.f.hq:
+            node.stop()
+            shutil.copytree(node.dir, node.dir + ".behind")
+        self.f.hq.start()
+        self.rest()
 
     def update(self) -> None:
         ops = [{"op": "put", "id": str(member), "fields": {"name": f"Missed {n}"}}
@@ -98,14 +109,23 @@ class Run:
             for at in range(0, len(ops), BATCH)]))
         self.rest()
 
-    def catch_up(self) -> None:
-        lu = self.f.nodes["lu"]
-        self.note("Restart and catch up on those updates",
-                  milliseconds(lambda: self.wait_for(lu.start())))
-        lu.stop()
-        shutil.rmtree(lu.dir)
-        shutil.copytree(lu.dir + ".behind", lu.dir)
+    def catch_up_at(self, node: Node, name: str) -> None:
+        node.stop()
+        shutil.rmtree(node.dir)
+        shutil.copytree(node.dir + ".behind", node.dir)
+        fit_marker(node.dir)
         os.sync()
+        self.note(f"Restart {name} and catch up on those updates",
+                  milliseconds(lambda: self.wait_for(node.start())))
+        self.note(f"Longest wait of a request at {name} meanwhile", self.longest_wait_ms)
+
+    def catch_up(self) -> None:
+        self.catch_up_at(self.f.nodes["lu"], "a chapter")
+        self.f.nodes["lu"].stop()
+
+    def catch_up_at_hq(self) -> None:
+        self.catch_up_at(self.f.hq, "HQ")
+        self.rest()
 
     def add(self) -> None:
         self.fr.stop()
@@ -127,7 +147,7 @@ def measure(options: argparse.Namespace, old_is_first: bool) -> list[dict[str, f
     with federation_of(options.old) as old, federation_of(options.new) as new:
         runs = [Run(old, options), Run(new, options)]
         for step in [Run.load, Run.write, Run.sync, Run.update, *[Run.catch_up] * CATCH_UPS,
-                     Run.add]:
+                     *[Run.catch_up_at_hq] * CATCH_UPS_AT_HQ, Run.add]:
             for run in runs if old_is_first else reversed(runs):
                 step(run)
     return [{name: statistics.median(times) for name, times in run.times.items()} for run in runs]

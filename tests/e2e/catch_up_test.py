@@ -8,7 +8,7 @@ import uuid
 from federation import MENDED, Federation, check, main, wait_until
 
 MEMBERS = 280000
-MISSED = 17000  # more than an ordinary turn applies, but less than a sixteenth of the feed
+MISSED = MEMBERS // 10  # more than one turn validates, but not more than one turn stores
 BATCH = 4000
 
 
@@ -45,7 +45,7 @@ def test_catching_up_costs_what_was_missed():
 
         # One turn with so many changes would keep other requests waiting.  The feed is copied in
         # slices instead, and its space is given back.
-        rename(f.hq, draw.sample(range(MEMBERS), MEMBERS // 10), "Again")
+        rename(f.hq, draw.sample(range(MEMBERS), MEMBERS // 5), "Again")
         be.start()
         f.agree(2 * MENDED)
         check(be.counters()["snapshots_applied"] == 1, be.counters())

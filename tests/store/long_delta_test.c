@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feed_copy_test.c - Test that copying a feed for a long delta hashes only what has changed,
- * and that the copy's sums still describe its rows. */
+/* long_delta_test.c - Test both ways of applying a long delta: copying the feed, and validating
+ * the delta in slices.  Each must hash only what has changed, and leave sums that describe the
+ * rows. */
 #include "tests/store/peer_fixture.h"
 
 #include "daemon/records/rows.h"
@@ -34,6 +35,13 @@ static struct {
     struct head head;
     uint64_t seq, horizon;
 } fr;
+
+/* The delta has two tiers.  HQ copies the feed if that is over twice the limit of a turn. */
+static struct limits {
+    size_t one_turn, slice;
+} limits;
+static const struct limits copying = { CHANGED / 2, SLICE };
+static const struct limits validating = { CHANGED, SLICE / 4 };
 
 static void change_row(unsigned number, bool removes)
 {
@@ -111,8 +119,8 @@ static void send_changes(struct hq *hq, const struct signed_head *head, size_t l
         change_write(&writer, &rows[i], TIERS_BOTH);
     wire_write_changes_end(&writer, signed_head_bytes(head));
     assert_ok(wire_read_changes(mp_writer_bytes(&writer), &answer));
-    hq->node->self->config.delta_one_turn_max = CHANGED / 2;
-    hq->node->self->config.rows_per_slice = SLICE;
+    hq->node->self->config.delta_one_turn_max = limits.one_turn;
+    hq->node->self->config.rows_per_slice = limits.slice;
     hq->node->self->config.rows_per_copy = SLICE;
     staging_add_chunk(hq->node, NO_PEER, feeds_find(hq->node, "fr"), &answer, true);
 }
@@ -135,7 +143,7 @@ static void fall_behind(struct hq *hq, struct signed_head *out_head)
     sign_head(hq, out_head);
 }
 
-static void finish_copy(struct hq *hq)
+static void finish_slices(struct hq *hq)
 {
     assert_true(feed_of(hq)->building);
     for (int i = 0; i < 4 * ROWS / SLICE && feed_of(hq)->building; i++)
@@ -144,7 +152,7 @@ static void finish_copy(struct hq *hq)
 }
 
 /* Check that HQ's rows give the chapter's head, and that the stored sums are theirs. */
-static void check_copy(struct hq *hq)
+static void check_rows(struct hq *hq)
 {
     assert_int_equal(hq->node->turn->counters.mismatches, 0);
     assert_non_null(turn_read(hq->node));
@@ -175,9 +183,9 @@ static void test_unchanged_rows_are_not_hashed(void **state)
     fall_behind(hq, &head);
     send_changes(hq, &head, 0);
     leaves_hashed = 0;
-    finish_copy(hq);
+    finish_slices(hq);
     assert_in_range(leaves_hashed, 2 * CHANGED, 2 * (CHANGED + REMOVED));
-    check_copy(hq);
+    check_rows(hq);
 }
 
 static void test_an_incomplete_delta_is_refused(void **state)
@@ -187,13 +195,15 @@ static void test_an_incomplete_delta_is_refused(void **state)
 
     fall_behind(hq, &head);
     send_changes(hq, &head, 1);
-    finish_copy(hq);
+    finish_slices(hq);
     assert_int_equal(feed_of(hq)->replica.feed.tier[TIER_HQ].seq, ROWS);
 }
 
-static void test_a_copy_is_interrupted_at_each_slice(void **state)
+static void test_a_restart_at_each_slice(void **state)
 {
-    for (int slices = 1; slices < ROWS / SLICE; slices++) {
+    const size_t rows_read = limits.one_turn == copying.one_turn ? ROWS : CHANGED;
+
+    for (int slices = 1; slices < (int)(rows_read / limits.slice); slices++) {
         struct hq *hq = *state;
         struct signed_head head;
 
@@ -205,15 +215,15 @@ static void test_a_copy_is_interrupted_at_each_slice(void **state)
         hq_start(hq);
         assert_int_equal(feed_of(hq)->replica.feed.tier[TIER_HQ].seq, ROWS);
         send_changes(hq, &head, 0);
-        finish_copy(hq);
-        check_copy(hq);
+        finish_slices(hq);
+        check_rows(hq);
         assert_int_equal(hq_free(state), 0);
         assert_int_equal(hq_new(state), 0);
     }
 }
 
 /* After an erasure, HQ replaces a row of tier hq with its hash, as erasure/redact.c does. */
-static void test_a_row_is_redacted_during_the_copy(void **state)
+static void test_a_row_is_redacted_between_two_slices(void **state)
 {
     struct hq *hq = *state;
     uint8_t value[DIGEST_REDACTED_SIZE];
@@ -223,6 +233,7 @@ static void test_a_row_is_redacted_during_the_copy(void **state)
     fall_behind(hq, &head);
     send_changes(hq, &head, 0);
     turns(hq, 2);
+    assert_true(feed_of(hq)->building);
     const uint32_t generation = feed_of(hq)->stored.tier[TIER_HQ].generation;
     struct store_txn *txn = turn_write(hq->node);
     struct change row = fr.rows[ROWS - 1];
@@ -234,8 +245,8 @@ static void test_a_row_is_redacted_during_the_copy(void **state)
     sum.bytes += digest_leaf_bytes(TIER_HQ, &row);
     assert_ok(store_put_row(txn, generation, &row));
     assert_ok(store_put_sum(txn, generation, TIER_HQ, &sum));
-    finish_copy(hq);
-    check_copy(hq);
+    finish_slices(hq);
+    check_rows(hq);
 }
 
 static void test_a_damaged_sum_is_not_blamed_on_the_peer(void **state)
@@ -252,8 +263,43 @@ static void test_a_damaged_sum_is_not_blamed_on_the_peer(void **state)
     sum.lanes[7] ^= 1;
     assert_ok(store_put_sum(txn, generation, TIER_FEDERATION, &sum));
     send_changes(hq, &head, 0);
-    finish_copy(hq);
-    check_copy(hq);
+    finish_slices(hq);
+    check_rows(hq);
+}
+
+/* No turn hashes more than its slice, and nothing shows before the last. */
+static void test_a_delta_is_validated_in_slices(void **state)
+{
+    struct hq *hq = *state;
+    struct signed_head head;
+
+    fall_behind(hq, &head);
+    const uint32_t generation = feed_of(hq)->stored.tier[TIER_HQ].generation;
+
+    send_changes(hq, &head, 0);
+    assert_true(feed_of(hq)->building);
+    for (int i = 0; i < CHANGED && feed_of(hq)->building; i++) {
+        assert_int_equal(feed_of(hq)->replica.feed.tier[TIER_HQ].seq, ROWS);
+        leaves_hashed = 0;
+        turns(hq, 1);
+        assert_in_range(leaves_hashed, 1, 4 * limits.slice);
+    }
+    assert_int_equal(feed_of(hq)->stored.tier[TIER_HQ].generation, generation);
+    check_rows(hq);
+}
+
+static int use_copying(void **state)
+{
+    (void)state;
+    limits = copying;
+    return 0;
+}
+
+static int use_validating(void **state)
+{
+    (void)state;
+    limits = validating;
+    return 0;
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, hq_new, hq_free)
@@ -263,9 +309,17 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_unchanged_rows_are_not_hashed),
         TEST(test_an_incomplete_delta_is_refused),
-        TEST(test_a_copy_is_interrupted_at_each_slice),
-        TEST(test_a_row_is_redacted_during_the_copy),
+        TEST(test_a_restart_at_each_slice),
+        TEST(test_a_row_is_redacted_between_two_slices),
         TEST(test_a_damaged_sum_is_not_blamed_on_the_peer),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    const struct CMUnitTest without_a_copy[] = {
+        TEST(test_a_delta_is_validated_in_slices),
+        TEST(test_an_incomplete_delta_is_refused),
+        TEST(test_a_restart_at_each_slice),
+        TEST(test_a_row_is_redacted_between_two_slices),
+    };
+
+    return cmocka_run_group_tests(tests, use_copying, NULL) +
+           cmocka_run_group_tests(without_a_copy, use_validating, NULL);
 }
