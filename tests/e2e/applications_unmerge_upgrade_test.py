@@ -4,7 +4,7 @@
 import contextlib
 import itertools
 
-from applying import becomes, linked, members, sign_up
+from applying import becomes, linked, sign_up
 from erase_reach_test import holders, when_done
 from federation import BIN, CLEARED, Federation, check, main, wait_until
 from former import former_programs
@@ -175,7 +175,7 @@ def test_a_link_that_has_come_back():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr")
         anna, bert = hq.add(name="Anna")["id"], sign_up(hq, "Bert", "fr")
-        answer(fr, bert, "active", "phone=5550100")
+        member = answer(fr, bert, "active", "phone=5550100")
         before = rows(fr)
         merge(hq, anna, bert)
         has_links(fr, [anna])
@@ -186,9 +186,11 @@ def test_a_link_that_has_come_back():
         restart(fr, former)
         restart(fr)
         undo(hq, bert, anna)
+        settle(hq, fr)  # a member would first ask for HQ's entry, and only then be separated
         settle(hq, fr)
         has_rows(fr, before)
-        check(len(members(fr)) == 1, members(fr))
+        history = fr.ctl("members", "history", member)[1]
+        check(history.count('name: was "Bert"') == 1, history)
 
 
 if __name__ == "__main__":
