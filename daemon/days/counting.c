@@ -17,6 +17,7 @@
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 #include "proto/bug.h"
+#include "proto/members/person.h"
 #include "proto/members/tally.h"
 
 #include <stdlib.h>
@@ -31,7 +32,7 @@ struct walk {
     struct id_table linked;   /* application_member_id() -> the person's rows in that chapter */
     struct id_table unlinked; /* hq_id, or name and address -> a chapter that counts them */
     struct id_table ahead;    /* hq_id -> a chapter whose row is newer than the record */
-    struct id_table alike; /* a name or an address -> a chapter that counts somebody with it */
+    struct id_table alike;    /* likeness_key() -> a member whom that chapter counts */
     struct year years[ORIGINS_MAX];
 };
 
@@ -100,15 +101,26 @@ static enum status read_lapses(struct walk *walk, uint32_t feed, struct lapse_ru
 /* These are the likenesses about which a chapter asks its operator (matching.c). */
 static const enum member_key likenesses[] = { BY_ADDRESS, BY_NAME };
 
-static enum status index_likenesses(struct walk *walk, const struct slice values[TIERS_ALL],
-                                    const char *code)
+/* Get the key of a name or an address within one chapter. */
+static bool likeness_key(enum member_key by, uint32_t feed,
+                         const struct slice values[TIERS_ALL], uint8_t out_key[ID_SIZE])
+{
+    if (!member_index_key(by, values, out_key))
+        return false;
+    out_key[0] ^= (uint8_t)feed;
+    out_key[1] ^= (uint8_t)(feed >> 8);
+    return true;
+}
+
+static enum status index_likenesses(struct walk *walk, uint32_t feed, const uint8_t id[ID_SIZE],
+                                    const struct slice values[TIERS_ALL])
 {
     uint8_t key[ID_SIZE];
     enum status status = OK;
 
     for (size_t i = 0; i < COUNT_OF(likenesses) && status == OK; i++)
-        if (member_index_key(likenesses[i], values, key))
-            status = id_table_add(&walk->alike, key, (const uint8_t *)code);
+        if (likeness_key(likenesses[i], feed, values, key))
+            status = id_table_add(&walk->alike, key, id);
     return status;
 }
 
@@ -131,7 +143,7 @@ static enum status index_row(struct walk *walk, uint32_t feed, const struct laps
     if (is_counted && member_index_key(BY_HASH, values, key))
         status = id_table_add(&walk->unlinked, key, (const uint8_t *)code);
     if (status == OK && is_counted && walk->counting->finds_doubts)
-        status = index_likenesses(walk, values, code);
+        status = index_likenesses(walk, feed, row->id, values);
     if (status != OK || facts.hq_link == HQ_LINK_NONE)
         return status;
     /* A derived id names the person even if tier hq is missing. */
@@ -242,17 +254,31 @@ static void find_home(const struct walk *walk, const struct change *record,
 
 /* --- doubts ------------------------------------------------------------------------------- */
 
+/* Different names can share a key, as Daniel and Daniela do. */
+static bool has_name(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
+                     struct slice name)
+{
+    struct slice values[TIERS_ALL];
+    struct change row;
+
+    if (!typed_records_get(node, feed, RECORD_MEMBER, id, &row))
+        return false;
+    (void)read_row(&row, values);
+    return person_same_name(name, history_text(values, "name"));
+}
+
 static bool has_alike(const struct walk *walk, const struct slice values[TIERS_ALL],
-                      const char *code)
+                      uint32_t feed)
 {
     uint8_t key[ID_SIZE];
 
     for (size_t i = 0; i < COUNT_OF(likenesses); i++) {
-        if (!member_index_key(likenesses[i], values, key))
+        if (!likeness_key(likenesses[i], feed, values, key))
             continue;
         for (const struct id_entry *entry = NULL;
              (entry = id_table_next(&walk->alike, key, entry)) != NULL;)
-            if (strcmp((const char *)entry->id, code) == 0)
+            if (likenesses[i] != BY_NAME ||
+                has_name(walk->node, feed, entry->id, history_text(values, "name")))
                 return true;
     }
     return false;
@@ -313,7 +339,7 @@ static void find_doubt(const struct walk *walk, const struct change *record,
             standing.is_pending ||
             (!standing.has_row && application_answer(answers, code).size == 0);
 
-        if (is_unanswered && has_alike(walk, values, code)) {
+        if (is_unanswered && has_alike(walk, values, feed)) {
             member->doubt = DOUBT_SIMILAR;
             member->doubted_in = code;
             return;

@@ -175,6 +175,22 @@ def test_each_fault_gives_one_row():
                       "the erased person leaves the table")
 
 
+def test_only_the_same_name_in_that_chapter_is_like_a_member():
+    with Dated(begins="2031-12-28 12:00") as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        declare(f)
+        for chapter, name in ((fr, "Daniel Roth"), (fr, "Arnold Weis"), (fr, "Jörg Müller"),
+                              (de, "Lena Falk")):
+            chapter.add(name=name, **PAID)
+        for number, name in enumerate(("Daniela Roth", "Ronald Wise", "Lena Falk",
+                                       "MUELLER, Joerg")):
+            linked(fr, sign_up(hq, name, "fr", email=f"new{number}@example.org", **PAID))
+        settle(f)
+        count(f, DUES)
+        equal([name for _, doubt, name, _ in people(hq, DUES) if doubt == "similar"],
+              ["MUELLER, Joerg"])
+
+
 def test_a_fault_at_hq_gives_one_row():
     with Dated(begins="2031-12-20 12:00") as f:
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
@@ -320,6 +336,7 @@ def test_many_names():
 if __name__ == "__main__":
     main(test_a_healthy_federation_has_no_row, test_a_healthy_federation_of_the_real_size,
          test_each_fault_gives_one_row, test_a_fault_at_hq_gives_one_row,
+         test_only_the_same_name_in_that_chapter_is_like_a_member,
          test_a_link_that_has_ended, test_an_expired_member_is_no_doubt_among_the_paid_up,
          test_private_end_dates, test_news_that_arrives_after_the_opening,
          test_a_third_record_and_a_revoked_chapter, test_a_restore_invents_no_doubt,
