@@ -178,8 +178,8 @@ static enum status note_values(struct node *node, const uint8_t id[ID_SIZE],
     /* Someone who did not ask to be erased may simply rejoin, so only lists are checked. */
     status = strcmp(who, ERASED_BY_RULE) == 0 ? gone_note(node, id, values, false)
                                               : erased_note_traits(node, id, values, who);
-    if (status == OK && has_link)
-        status = erase_note_link(node, id, &at_hq);
+    if (status == OK && has_link && (status = erase_note_link(node, id, &at_hq)) == OK)
+        status = borrowed_follow_erasure(&node->turn->txn, at_hq.member);
     if (status != OK || name[0] == '\0')
         return status;
     status = strcmp(who, ERASED_BY_RULE) == 0 ? OK : note_name_for_kept(node, id, name, who);
@@ -284,7 +284,9 @@ static enum status continue_pass(struct node *node)
         return AGAIN;
     }
     erased->pass.past_history = true;
-    if (status != OK || (status = rolls_forget_erased(node, erased->pass.roll)) != OK ||
+    /* Only the history has shown the link of a member who was removed before. */
+    if (status != OK || (status = borrowed_forget_erased(node, PURGE_ROWS)) != OK ||
+        (status = rolls_forget_erased(node, erased->pass.roll)) != OK ||
         (status = reviews_forget_erased(node, PURGE_ROWS, erased->pass.review)) != OK)
         return status;
     /* Before version 1.5.0, the report listed ids. */

@@ -2,8 +2,9 @@
 /* borrowed.c - Keep a note for each such part of the history, and delete that part.
  *
  *   "borrowed.MEMBER.N.OTHER" -> [member, other, first entry, last entry]
+ *   "lender.OTHER"            -> 1, from the erasure of that record's member until the purge
  *
- * N was the newest history entry when the note was made, and OTHER is shortened.  Either
+ * N was the newest history entry when the note was made, and its OTHER is shortened.  Either
  * person may be erased, so a note has only the ids of their erasure records. */
 #include "daemon/members/borrowed.h"
 #include "daemon/gate/merges.h"
@@ -206,6 +207,37 @@ bool borrowed_covers(struct store_txn *txn, const uint8_t member[ID_SIZE], uint6
     return false;
 }
 
+static const char *lender_of(const uint8_t other[ID_SIZE], char out[META_NAME_SIZE])
+{
+    hex_format(other, ID_SIZE, stpcpy(out, META_LENDER));
+    return out;
+}
+
+enum status borrowed_follow_erasure(struct store_txn *txn, const uint8_t hq_id[ID_SIZE])
+{
+    char name[META_NAME_SIZE];
+    uint8_t other[ID_SIZE];
+    struct slice value;
+    const enum status status = store_next_meta(txn, META_BORROWED, "", name, &value);
+
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    erased_record_id(RECORD_ERASURE, hq_id, other);
+    return store_put_meta_uint(txn, lender_of(other, name), 1);
+}
+
+static enum status forget_lenders(struct store_txn *txn)
+{
+    char name[META_NAME_SIZE];
+    struct slice value;
+    enum status status;
+
+    while ((status = store_next_meta(txn, META_LENDER, "", name, &value)) == OK &&
+           (status = store_delete_meta(txn, name)) == OK)
+        continue;
+    return status == NOT_FOUND ? OK : status;
+}
+
 static bool is_erased_at(struct node *node, uint32_t feed, const uint8_t record[ID_SIZE])
 {
     struct store_row row;
@@ -215,10 +247,14 @@ static bool is_erased_at(struct node *node, uint32_t feed, const uint8_t record[
 
 static bool is_due(struct node *node, const struct note *note)
 {
+    char name[META_NAME_SIZE];
+    struct slice value;
+
     return is_erased_at(node, node->feeds->own, note->member) ||
            (note->last != STILL_MERGED &&
             (is_erased_at(node, node->feeds->own, note->other) ||
-             is_erased_at(node, feeds_find(node, "hq"), note->other)));
+             is_erased_at(node, feeds_find(node, "hq"), note->other) ||
+             store_get_meta(&node->turn->txn, lender_of(note->other, name), &value) == OK));
 }
 
 /* Advance `name` to the next note of which one person has been erased. */
@@ -286,5 +322,5 @@ enum status borrowed_forget_erased(struct node *node, size_t max)
         if (status != OK || (status = store_delete_meta(txn, name)) != OK)
             return status;
     }
-    return status == NOT_FOUND ? OK : status;
+    return status == NOT_FOUND ? forget_lenders(txn) : status;
 }

@@ -27,6 +27,9 @@ enum status borrowed_note_earlier(struct node *node, const uint8_t member[ID_SIZ
                                   uint64_t number) MUST_CHECK;
 /* Check whether this entry of the member's history is from a merge that has been undone. */
 bool borrowed_covers(struct store_txn *txn, const uint8_t member[ID_SIZE], uint64_t number);
+/* Treat HQ's record as erased in the next purge, because the chapter is erasing its member. */
+enum status borrowed_follow_erasure(struct store_txn *txn,
+                                    const uint8_t hq_id[ID_SIZE]) MUST_CHECK;
 /* Check whether either person of any note has been erased. */
 bool borrowed_is_due(struct node *node);
 /* Delete the entries of those notes.  Return AGAIN after examining `max` entries. */

@@ -57,6 +57,31 @@ def test_the_history_loses_an_erased_persons_name():
         check("5550100" in fr.ctl("members", "history", at_anna)[1], "earlier entries stay")
 
 
+def test_the_chapter_erases_the_other_person():
+    """HQ keeps its record, so only the member's link shows whose details the history has."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        anna = sign_up(hq, "Anna", "fr")
+        at_anna = answer(fr, anna, "active", "phone=5550100")
+        answer(fr, anna, "active", "phone=5550101")
+        for name, is_removed in ("Odile Quennevat", False), ("Yves Quennevat", True):
+            other = sign_up(hq, name, "fr")
+            member = linked(fr, other)["id"]
+            merge(hq, other, anna)
+            linked(fr, other, id=at_anna, name=name)
+            undo(hq, other, anna)
+            linked(fr, anna, id=at_anna, name="Anna")
+            linked(fr, other, id=member)
+            check(f.files_contain("fr", "uennevat"), "the test is void")
+            if is_removed:
+                fr.ctl("members", "remove", member)
+            hq.stop()  # news from HQ would make the chapter look at its history again
+            fr.ctl("members", "erase", member, check=False)
+            wait_until(lambda: not f.files_contain("fr", "uennevat"), CLEARED, "the name is gone")
+            check("5550100" in fr.ctl("members", "history", at_anna)[1], "earlier entries stay")
+            hq.start()
+
+
 def test_the_history_loses_an_erased_persons_details():
     """The chapter is offline, so it hears of the undo and of the erasure together."""
     with Federation() as f:
@@ -193,7 +218,7 @@ def test_a_merge_that_holds_leaves_the_former_addresses_known():
 
 if __name__ == "__main__":
     main(test_erasure_after_the_undo, test_the_history_loses_an_erased_persons_name,
-         test_the_history_loses_an_erased_persons_details,
+         test_the_chapter_erases_the_other_person, test_the_history_loses_an_erased_persons_details,
          test_the_history_loses_the_erased_applicant_whom_a_member_began_as,
          test_the_history_loses_the_edits_that_were_handed_over,
          test_the_kept_person_is_erased_before_the_chapter_hears_of_the_undo,
