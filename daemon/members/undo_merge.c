@@ -2,6 +2,7 @@
 /* undo_merge.c - Revert what the merge's mark omits, and note whose values the history has. */
 #include "daemon/members/undo_merge.h"
 #include "daemon/gate/gate.h"
+#include "daemon/gate/membership.h"
 #include "daemon/members/borrowed.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/self.h"
@@ -145,7 +146,7 @@ static enum status settle_answer(struct node *node, const struct history_entry *
     return gate_apply(node, &op, who, &(struct write_result){ .status = OK });
 }
 
-/* --- an approval at a chapter ------------------------------------------------------------- */
+/* --- the status --------------------------------------------------------------------------- */
 
 static enum member_status own_status(const struct slice values[TIERS_ALL])
 {
@@ -154,33 +155,64 @@ static enum member_status own_status(const struct slice values[TIERS_ALL])
     return member_status_of(history_text(history_chapter_view(values, &room), "status"));
 }
 
-bool undo_merge_finds_approval(struct node *node, const struct history_entry *change)
+static bool has_ended(struct node *node, const struct slice values[TIERS_ALL])
+{
+    struct chapter_view room;
+
+    return history_date(history_chapter_view(values, &room), "expires", INT32_MAX) <
+           membership_dates(node).ended_before;
+}
+
+struct merge_outcome undo_merge_outcome(struct node *node, const struct history_entry *change)
+{
+    const enum member_status before = own_status(change->before);
+    struct slice now[TIERS_ALL];
+
+    if (!typed_records_get_member(node, change->id, now))
+        return (struct merge_outcome){ .approved = false };
+    return (struct merge_outcome){
+        .approved = !node->self->is_hq && history_text(now, HQ_ID_FIELD).size != 0 &&
+                    before == MEMBER_PENDING && own_status(now) == MEMBER_ACTIVE,
+        .expired =
+            before == MEMBER_ACTIVE && own_status(now) == MEMBER_LAPSED && has_ended(node, now)
+    };
+}
+
+static enum status make_active(struct node *node, struct write_op op, const char *who)
+{
+    struct mp_writer writer;
+    uint8_t bytes[32];
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 1);
+    mp_write_key_text(&writer, "status", "active");
+    op.fields = mp_writer_bytes(&writer);
+    return gate_apply(node, &op, who, &(struct write_result){ .status = OK });
+}
+
+/* A member without an end date has got the other person's, and has lapsed on it. */
+static enum status take_lapse_back(struct node *node, const uint8_t id[ID_SIZE],
+                                   const char *who)
 {
     struct slice now[TIERS_ALL];
 
-    return !node->self->is_hq && typed_records_get_member(node, change->id, now) &&
-           history_text(now, HQ_ID_FIELD).size != 0 &&
-           own_status(change->before) == MEMBER_PENDING && own_status(now) == MEMBER_ACTIVE;
+    return typed_records_get_member(node, id, now) && !has_ended(node, now)
+               ? make_active(node, write_op_put(FROM_UPKEEP, id, SLICE_NONE), who)
+               : OK;
 }
 
 /* An approval during the merge has filled in no date where the other person had one. */
 static enum status repeat_approval(struct node *node, const struct history_entry *change,
                                    const char *who)
 {
+    struct write_op op = write_op_put(FROM_MERGE, change->id, SLICE_NONE);
     struct slice now[TIERS_ALL];
-    struct mp_writer writer;
-    uint8_t bytes[32];
 
     /* If the status has gone back, the approval was the other person's. */
     if (!typed_records_get_member(node, change->id, now) || own_status(now) == MEMBER_PENDING)
         return OK;
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, 1);
-    mp_write_key_text(&writer, "status", "active");
-    struct write_op op = write_op_put(FROM_MERGE, change->id, mp_writer_bytes(&writer));
-
     op.approves = true;
-    return gate_apply(node, &op, who, &(struct write_result){ .status = OK });
+    return make_active(node, op, who);
 }
 
 /* --- the other hidden fields, and the history --------------------------------------------- */
@@ -244,14 +276,16 @@ static enum status note_borrowed(struct node *node, const struct import *merge,
 }
 
 enum status undo_merge_finish(struct node *node, const struct import *merge,
-                              const struct history_entry *change, bool was_approved,
+                              const struct history_entry *change, struct merge_outcome outcome,
                               const char *who)
 {
     enum status status = put_hidden_back(node, change, who);
 
     if (status == OK)
         status = settle_answer(node, change, who);
-    if (status == OK && was_approved)
+    if (status == OK && outcome.expired)
+        status = take_lapse_back(node, change->id, who);
+    if (status == OK && outcome.approved)
         status = repeat_approval(node, change, who);
     return status == OK ? note_borrowed(node, merge, change->id) : status;
 }
