@@ -76,6 +76,8 @@ def test_the_chapter_erases_the_other_person():
             if is_removed:
                 fr.ctl("members", "remove", member)
             hq.stop()  # news from HQ would make the chapter look at its history again
+            fr.stop()
+            fr.start()
             fr.ctl("members", "erase", member, check=False)
             wait_until(lambda: not f.files_contain("fr", "uennevat"), CLEARED, "the name is gone")
             check("5550100" in fr.ctl("members", "history", at_anna)[1], "earlier entries stay")
