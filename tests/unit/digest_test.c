@@ -205,6 +205,22 @@ static void test_bytes(void **state)
     assert_int_equal(sum.bytes, 64 + sizeof empty);
 }
 
+static void test_sums_are_equal_only_in_every_part(void **state)
+{
+    const struct digest_sum zeros = { .count = 0 };
+    const struct digest_sum others[] = { { .count = 1 },
+                                         { .bytes = 1 },
+                                         { .lanes[DIGEST_LANES - 1] = 1 } };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        const struct digest_sum copy = others[i];
+
+        assert_true(digest_sum_equal(&others[i], &copy));
+        assert_false(digest_sum_equal(&others[i], &zeros));
+    }
+}
+
 static void test_stored_form(void **state)
 {
     uint8_t stored[DIGEST_SUM_STORED_SIZE];
@@ -249,6 +265,7 @@ int main(void)
         cmocka_unit_test(test_every_part_counts),
         cmocka_unit_test(test_tiers_are_apart),
         cmocka_unit_test(test_bytes),
+        cmocka_unit_test(test_sums_are_equal_only_in_every_part),
         cmocka_unit_test(test_stored_form),
         cmocka_unit_test(test_a_redacted_record_needs_its_salt_and_its_form),
     };
