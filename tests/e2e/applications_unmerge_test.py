@@ -7,7 +7,8 @@ import time
 
 from applying import becomes, linked, members, sign_up
 from federation import Federation, check, main
-from unmerging import ANSWERS, answer, has_links, has_rows, merge, rows, settle, undo
+from unmerging import (ANSWERS, answer, answered_pairs, has_links, has_rows, merge, rows, settle,
+                       undo)
 
 
 def test_every_pair_of_answers():
@@ -15,17 +16,7 @@ def test_every_pair_of_answers():
         hq, fr = f.hq, f.join("fr")
         cases = [*itertools.product(ANSWERS, ANSWERS), ("listed", "active"), ("active", "listed"),
                  ("listed", "listed")]
-        pairs = []
-        for number, answers in enumerate(cases):
-            names = f"Kept{number}", f"Other{number}"
-            for name, given in zip(names, answers):
-                if given == "listed":
-                    fr.add(name=name, email=name.lower() + "@example.org")
-            pairs.append([sign_up(hq, name, "fr") for name in names])
-        for (keep, other), answers in zip(pairs, cases):
-            kept_status, other_status = (x.replace("listed", "active") for x in answers)
-            answer(fr, keep, kept_status, "tags=board")
-            answer(fr, other, other_status, "phone=5550100", "mail=no", "expires=2099-12-31")
+        pairs = answered_pairs(hq, fr, cases)
         before = rows(fr)
 
         # The second time, the chapter hears of the undo only after a crash.

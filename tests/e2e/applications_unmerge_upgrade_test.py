@@ -8,7 +8,8 @@ from applying import becomes, linked, sign_up
 from erase_reach_test import holders, when_done
 from federation import BIN, CLEARED, Federation, check, main, wait_until
 from former import former_programs
-from unmerging import ANSWERS, answer, has_links, has_rows, merge, rows, settle, undo
+from unmerging import (ANSWERS, answer, answered_pairs, has_links, has_rows, merge, rows, settle,
+                       undo)
 
 
 @contextlib.contextmanager
@@ -29,17 +30,7 @@ def test_every_pair_of_answers():
         return
     with old_federation(former) as (f, hq, fr):
         cases = [*itertools.product((*ANSWERS, "listed"), repeat=2)]
-        pairs = []
-        for number, answers in enumerate(cases):
-            names = f"Kept{number}", f"Other{number}"
-            for name, given in zip(names, answers):
-                if given == "listed":
-                    fr.add(name=name, email=name.lower() + "@example.org")
-            pairs.append([sign_up(hq, name, "fr") for name in names])
-        for (keep, other), answers in zip(pairs, cases):
-            kept_status, other_status = (x.replace("listed", "active") for x in answers)
-            answer(fr, keep, kept_status, "tags=board")
-            answer(fr, other, other_status, "phone=5550100", "mail=no", "expires=2099-12-31")
+        pairs = answered_pairs(hq, fr, cases)
         before = rows(fr)
         for pair in pairs:
             merge(hq, *pair)

@@ -36,6 +36,22 @@ def answer(chapter, person, status, *fields):
     return member
 
 
+def answered_pairs(hq, fr, cases):
+    """Sign up two people for each pair of answers.  The chapter has entered "listed" ones."""
+    pairs = []
+    for number, answers in enumerate(cases):
+        names = f"Kept{number}", f"Other{number}"
+        for name, given in zip(names, answers):
+            if given == "listed":
+                fr.add(name=name, email=name.lower() + "@example.org")
+        pairs.append([sign_up(hq, name, "fr") for name in names])
+    for (keep, other), answers in zip(pairs, cases):
+        kept_status, other_status = (x.replace("listed", "active") for x in answers)
+        answer(fr, keep, kept_status, "tags=board")
+        answer(fr, other, other_status, "phone=5550100", "mail=no", "expires=2099-12-31")
+    return pairs
+
+
 def settle(hq, chapter):
     """Wait until the chapter has had HQ's entries for all earlier changes."""
     last = sign_up(hq, f"Last {time.monotonic_ns()}", chapter.code)
