@@ -29,7 +29,7 @@ struct link_version {
     uint64_t number;
 };
 
-/* A table that has such a version at the index of each entry. */
+/* An id table with a version for each entry: list[i] belongs to table.entries[i]. */
 struct versions {
     struct id_table table;
     struct link_version *list;
@@ -123,7 +123,8 @@ static enum status read_entry(void *context, uint64_t number, uint64_t time_s,
 
 /* --- choosing the moves ------------------------------------------------------------------- */
 
-/* Check whether a link has left the same record later.  This move's merge was then undone. */
+/* Check whether a later move leaves the same record, which shows that HQ has undone the merge
+ * of this move. */
 static bool is_outdated(const struct id_table *moves, const struct id_entry *move)
 {
     for (const struct id_entry *other = NULL; (other = id_table_next(moves, move->key, other));)
@@ -169,9 +170,9 @@ static enum status rewind_bulk(struct node *node, uint64_t number, uint64_t *bul
     return status == NOT_FOUND ? OK : status;
 }
 
-/* An older version could add an applicant for the kept record, because the merge had brought it
- * the application, and then merge the two members.  Nobody has applied under that name, so the
- * applicant must not come back.  Raise *bulk to that merge, if there is one. */
+/* HQ's merge gives the kept record the other person's application.  An older version could add
+ * an applicant for it, and then merge the two members.  That applicant must not come back, so
+ * raise *bulk past the chapter's merge, if there is one. */
 static enum status skip_applicant(const struct scan *scan, const struct id_entry *move,
                                   const uint8_t kept[ID_SIZE], uint64_t *bulk)
 {

@@ -284,7 +284,7 @@ static enum status continue_pass(struct node *node)
         return AGAIN;
     }
     erased->pass.past_history = true;
-    /* Only the history has shown the link of a member who was removed before. */
+    /* Call this again, because a removed member's link to HQ is found only in the history. */
     if (status != OK || (status = borrowed_forget_erased(node, PURGE_ROWS)) != OK ||
         (status = rolls_forget_erased(node, erased->pass.roll)) != OK ||
         (status = reviews_forget_erased(node, PURGE_ROWS, erased->pass.review)) != OK)

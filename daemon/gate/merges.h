@@ -27,7 +27,7 @@ enum status merges_resolve(struct node *node, uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Do the same for a record of any chapter. */
 enum status merges_resolve_at(struct node *node, const char *chapter,
                               uint8_t id[ID_SIZE]) MUST_CHECK;
-/* Return the sequence number with which its chapter has merged this record away, or 0. */
+/* Return the sequence number of the merge that removed `other`, which must still be merged. */
 uint64_t merges_seq(struct node *node, const struct trail_stop *other);
 /* Get the record that was last merged into `keep`.  Returns NOT_FOUND if there is none. */
 enum status merges_latest(struct node *node, const uint8_t keep[ID_SIZE],

@@ -152,7 +152,7 @@ enum status borrowed_follow_hq(struct node *node, const uint8_t member[ID_SIZE],
     return status;
 }
 
-/* Add a note about a merge that holds, or let the present one begin as early. */
+/* Add a note about a merge that holds.  If there is one, keep the earlier `first` entry. */
 static enum status extend(struct store_txn *txn, const struct note *wanted)
 {
     char prefix[META_NAME_SIZE];

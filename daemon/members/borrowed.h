@@ -20,8 +20,8 @@ enum status borrowed_note(struct node *node, const uint8_t member[ID_SIZE],
  * merged into `hq_id`.  Set `*out_ended` if such a merge has been undone. */
 enum status borrowed_follow_hq(struct node *node, const uint8_t member[ID_SIZE],
                                const uint8_t hq_id[ID_SIZE], bool *out_ended) MUST_CHECK;
-/* Do the same for a layer that an older version has written.  History entry `number` has
- * `version` of HQ's record, or will have it. */
+/* Make those notes for a layer that an older program has written.  `version` is the layer's
+ * "hq_version", and `number` is the history entry that holds the layer or will hold it. */
 enum status borrowed_note_earlier(struct node *node, const uint8_t member[ID_SIZE],
                                   const uint8_t hq_id[ID_SIZE], uint64_t version,
                                   uint64_t number) MUST_CHECK;

@@ -190,7 +190,7 @@ static enum status make_active(struct node *node, struct write_op op, const char
     return gate_apply(node, &op, who, &(struct write_result){ .status = OK });
 }
 
-/* A member without an end date has got the other person's, and has lapsed on it. */
+/* Make the member active again if their own end date, which is back now, has not passed. */
 static enum status take_lapse_back(struct node *node, const uint8_t id[ID_SIZE],
                                    const char *who)
 {

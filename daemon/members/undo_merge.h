@@ -23,7 +23,7 @@ enum status undo_merge_begin(struct node *node, const struct import *merge,
 enum status undo_merge_finish(struct node *node, const struct import *merge,
                               const struct history_entry *change, struct merge_outcome outcome,
                               const char *who) MUST_CHECK;
-/* Call this before both. */
+/* Get the outcome for undo_merge_finish().  Call this before undo_merge_begin(). */
 struct merge_outcome undo_merge_outcome(struct node *node, const struct history_entry *change);
 
 #endif
