@@ -5,7 +5,7 @@
  * An entry has only the version before its change.  So the history is read from its newest
  * entry, and each version is compared with the one that was read before it. */
 #include "daemon/applications/earlier_merges.h"
-#include "daemon/applications/hq_merges.h"
+#include "daemon/applications/relinks.h"
 #include "daemon/gate/merges.h"
 #include "daemon/members/borrowed.h"
 #include "daemon/members/merge.h"
@@ -207,7 +207,7 @@ static enum status note_move(const struct scan *scan, const struct id_entry *mov
     if ((status = find_merged(scan->node, move->key, to->hq_id)) != OK ||
         (status = skip_applicant(scan, move, to->hq_id, &bulk)) != OK)
         return status == NOT_FOUND ? OK : status;
-    return hq_merges_note_earlier(scan->node, to->number, bulk, to->hq_id);
+    return relinks_note_earlier(scan->node, to->number, bulk, to->hq_id);
 }
 
 static enum status note_moves(const struct scan *scan)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* earlier_merges.h - Make the notes of hq_merges.h for merges that an older version followed.
+/* earlier_merges.h - Make the notes of relinks.h for merges that an older version followed.
  *
  * node_open() calls this module, before the chapter can hear that HQ has undone such a merge.
  * It reads the history only if an older version has run since the last start. */

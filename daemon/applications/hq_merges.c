@@ -1,16 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* hq_merges.c - Keep a note for each link that has followed a merge, and revert it.
+/* hq_merges.c - Judge the notes of relinks.h, and revert those whose merge HQ has undone.
  *
- *   "relinked.ID.N" -> [former record, kept record, newest bulk change, newest history entry,
- *                       answer, applied, dropped, listed]
- *
- * N falls as this chapter's sequence number rises, so that a member's newest note comes first.
  * Reverting may separate more members than necessary.  The next pass then follows those merges
  * again that still hold. */
 #include "daemon/applications/hq_merges.h"
 #include "daemon/applications/hand_over.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/applications/relinks.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
@@ -25,182 +22,10 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/base/text_add.h"
 
-#include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#define NOTE_SIZE_MAX (2 * ID_SIZE + 48)
-#define PREFIX_LENGTH (sizeof META_RELINKED - 1 + UUID_TEXT_SIZE)
 #define SEPARATIONS_PER_TURN 32
-
-/* All but `kept` describe the time before the link followed. */
-struct note {
-    uint8_t former[ID_SIZE]; /* HQ's record that the member was linked to */
-    uint8_t kept[ID_SIZE];   /* the record that the link has followed to */
-    uint64_t bulk;           /* the number of the chapter's newest bulk change */
-    uint64_t history;        /* and that of its newest history entry */
-    enum member_status answer;
-    uint64_t applied_s;
-    bool dropped;
-    bool listed;
-};
-
-/* What a member's row says. */
-struct row {
-    uint8_t hq_id[ID_SIZE];
-    enum member_status answer;
-    uint64_t version;
-    struct link_state state;
-    bool listed;
-};
-
-static bool read_version(const struct node *node, const uint8_t id[ID_SIZE],
-                         const struct slice values[TIERS_ALL], struct row *row)
-{
-    struct chapter_view room;
-
-    row->answer = member_status_of(history_text(history_chapter_view(values, &room), "status"));
-    row->version = application_version(values[TIER_HQ]);
-    row->state = link_state_of(values[TIER_HQ]);
-    row->listed = link_is_listed(node->self->code, id, values);
-    return uuid_parse(history_text(values, HQ_ID_FIELD), row->hq_id);
-}
-
-static bool read_row(struct node *node, const uint8_t id[ID_SIZE], struct row *row)
-{
-    struct slice values[TIERS_ALL];
-
-    return typed_records_get_member(node, id, values) && read_version(node, id, values, row);
-}
-
-/* --- the notes ---------------------------------------------------------------------------- */
-
-/* Write the part that the names of a member's notes share. */
-static void prefix_of(const uint8_t id[ID_SIZE], char out[META_NAME_SIZE])
-{
-    char text[UUID_TEXT_SIZE];
-
-    uuid_format(id, text);
-    (void)snprintf(out, META_NAME_SIZE, META_RELINKED "%s.", text);
-}
-
-static bool member_of(const char *name, uint8_t out_id[ID_SIZE])
-{
-    return strlen(name) > PREFIX_LENGTH &&
-           uuid_parse(slice_of(name + strlen(META_RELINKED), UUID_TEXT_SIZE - 1), out_id);
-}
-
-static bool decode(struct slice value, struct note *note)
-{
-    struct mp_reader reader;
-
-    mp_reader_init(&reader, value);
-    mp_read_array_exact(&reader, 8);
-    mp_read_bin_exact(&reader, note->former, ID_SIZE);
-    mp_read_bin_exact(&reader, note->kept, ID_SIZE);
-    note->bulk = mp_read_uint(&reader, UINT64_MAX);
-    note->history = mp_read_uint(&reader, UINT64_MAX);
-    note->answer = (enum member_status)mp_read_uint(&reader, MEMBER_STATUS_COUNT - 1);
-    note->applied_s = mp_read_uint(&reader, UINT64_MAX);
-    note->dropped = mp_read_bool(&reader);
-    note->listed = mp_read_bool(&reader);
-    return mp_reader_finish(&reader) == OK;
-}
-
-/* `seq` is this chapter's sequence number before the link follows. */
-static enum status put(struct store_txn *txn, const uint8_t id[ID_SIZE], uint64_t seq,
-                       const struct note *note)
-{
-    uint8_t bytes[NOTE_SIZE_MAX];
-    char name[META_NAME_SIZE];
-    struct mp_writer writer;
-
-    prefix_of(id, name);
-    text_add(name, sizeof name, "%020" PRIu64, UINT64_MAX - seq);
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, 8);
-    mp_write_bin(&writer, note->former, ID_SIZE);
-    mp_write_bin(&writer, note->kept, ID_SIZE);
-    mp_write_uint(&writer, note->bulk);
-    mp_write_uint(&writer, note->history);
-    mp_write_uint(&writer, note->answer);
-    mp_write_uint(&writer, note->applied_s);
-    mp_write_bool(&writer, note->dropped);
-    mp_write_bool(&writer, note->listed);
-    ASSERT(writer.status == OK);
-    return store_put_meta(txn, name, mp_writer_bytes(&writer));
-}
-
-static struct note note_of(const struct row *row, const uint8_t kept[ID_SIZE])
-{
-    struct note note = { .answer = row->answer,
-                         .applied_s = row->state.applied_s,
-                         .dropped = row->state.dropped,
-                         .listed = row->listed };
-
-    memcpy(note.former, row->hq_id, ID_SIZE);
-    memcpy(note.kept, kept, ID_SIZE);
-    return note;
-}
-
-enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
-                           const uint8_t kept[ID_SIZE])
-{
-    struct store_txn *txn;
-    struct row row;
-
-    if (!link_may_write(node))
-        return REFUSED;
-    if ((txn = turn_write(node)) == NULL)
-        return node->turn->error;
-    if (!read_row(node, id, &row))
-        return OK;
-    struct note note = note_of(&row, kept);
-    enum status status = store_get_meta_uint(txn, META_BULKS, &note.bulk);
-
-    if (status == OK)
-        status = store_last_history(txn, &note.history);
-    return status == OK ? put(txn, id, feeds_own_mark(node)->seq, &note) : status;
-}
-
-static bool has_note(struct store_txn *txn, const uint8_t id[ID_SIZE], uint64_t history)
-{
-    char prefix[META_NAME_SIZE];
-    char name[META_NAME_SIZE] = "";
-    struct slice value;
-    struct note note;
-
-    prefix_of(id, prefix);
-    while (store_next_meta(txn, prefix, name, name, &value) == OK)
-        if (decode(value, &note) && note.history == history)
-            return true;
-    return false;
-}
-
-enum status hq_merges_note_earlier(struct node *node, uint64_t number, uint64_t bulk,
-                                   const uint8_t kept[ID_SIZE])
-{
-    struct store_txn *txn = &node->turn->txn;
-    struct store_history_entry stored;
-    struct history_entry entry;
-    struct row row;
-    const enum status status = store_next_history(txn, number - 1, &stored);
-
-    if (status != OK)
-        return status;
-    if (!history_read(stored.value, &entry) ||
-        !read_version(node, entry.id, entry.before, &row))
-        return STORE_DAMAGED;
-    struct note note = note_of(&row, kept);
-
-    note.bulk = bulk;
-    note.history = number - 1;
-    return has_note(txn, entry.id, note.history) ? OK
-                                                 : put(txn, entry.id, entry.seq - 1, &note);
-}
 
 enum status hq_merges_follow(struct node *node, const uint8_t kept[ID_SIZE])
 {
@@ -217,7 +42,7 @@ enum status hq_merges_follow(struct node *node, const uint8_t kept[ID_SIZE])
             !member.state.known || member.state.held)
             continue;
         uuid_format(kept, hq_id);
-        if ((status = hq_merges_note(node, member.id, kept)) == OK &&
+        if ((status = relinks_note(node, member.id, kept)) == OK &&
             (status = LINK_UPDATE(node, member.id, { HQ_ID_FIELD, hq_id },
                                   { HQ_VERSION_FIELD, "" })) == OK)
             status = hq_links_add(node, node->feeds->own, member.id, kept);
@@ -225,23 +50,10 @@ enum status hq_merges_follow(struct node *node, const uint8_t kept[ID_SIZE])
     return status;
 }
 
-uint64_t hq_merges_followed_at(struct node *node, const uint8_t id[ID_SIZE])
-{
-    char prefix[META_NAME_SIZE];
-    char name[META_NAME_SIZE];
-    struct slice value;
-
-    prefix_of(id, prefix);
-    return turn_read(node) != NULL &&
-                   store_next_meta(&node->turn->txn, prefix, "", name, &value) == OK
-               ? UINT64_MAX - strtoull(name + PREFIX_LENGTH, NULL, 10)
-               : 0;
-}
-
 /* --- reverting ---------------------------------------------------------------------------- */
 
 /* A record that is merely missing from the copy of HQ's feed may still be merged. */
-static bool is_undone(struct node *node, const struct note *note)
+static bool is_undone(struct node *node, const struct relink *note)
 {
     const struct linked_person former = link_facts_person(node, note->former);
     const struct linked_person kept = link_facts_person(node, note->kept);
@@ -251,7 +63,8 @@ static bool is_undone(struct node *node, const struct note *note)
 }
 
 /* Check whether the member is removed, but may yet be restored with both people's details. */
-static bool may_come_back(struct node *node, const uint8_t id[ID_SIZE], const struct note *note)
+static bool may_come_back(struct node *node, const uint8_t id[ID_SIZE],
+                          const struct relink *note)
 {
     const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
     enum erased_how erased = ERASED_NOT;
@@ -280,7 +93,7 @@ static enum status separate(struct node *node, const uint8_t id[ID_SIZE], uint64
 
 /* An applicant has been shown with the kept record's details, so answers and edits are about
  * that record.  But a row that the chapter has entered stays the person whom it named. */
-static bool was_applicant(const struct note *note)
+static bool was_applicant(const struct relink *note)
 {
     return !note->listed && (note->answer == MEMBER_PENDING || note->answer == MEMBER_LEFT);
 }
@@ -299,8 +112,8 @@ static bool find_entry(const struct hq_merges_answer *answer, const uint8_t hq_i
 /* If the kept record lost its only member, HQ would take the person for removed (R29.7).  So
  * that member waits for HQ's entry, from which intake.c adds an applicant if it names this
  * chapter. */
-static bool awaits_entry(struct node *node, const uint8_t id[ID_SIZE], const struct row *row,
-                         const struct hq_merges_answer *answer)
+static bool awaits_entry(struct node *node, const uint8_t id[ID_SIZE],
+                         const struct relink_row *row, const struct hq_merges_answer *answer)
 {
     const struct linked_person kept = link_facts_person(node, row->hq_id);
     struct applicant entry;
@@ -313,14 +126,14 @@ static bool awaits_entry(struct node *node, const uint8_t id[ID_SIZE], const str
 
 /* HQ sends its entry for a member without a version. */
 static enum status ask_for_entry(struct node *node, const uint8_t id[ID_SIZE],
-                                 const struct row *row)
+                                 const struct relink_row *row)
 {
     node->linked->ask_again |= row->version != 0;
     return row->version != 0 ? LINK_UPDATE(node, id, { HQ_VERSION_FIELD, "" }) : OK;
 }
 
 /* Read the entry that has the member as they were before the link followed. */
-static bool read_former(struct node *node, const uint8_t id[ID_SIZE], const struct note *note,
+static bool read_former(struct node *node, const uint8_t id[ID_SIZE], const struct relink *note,
                         struct history_entry *out)
 {
     struct store_history_entry stored;
@@ -331,8 +144,8 @@ static bool read_former(struct node *node, const uint8_t id[ID_SIZE], const stru
 }
 
 /* Declining a reopened application changes only the date of the answer. */
-static bool is_answered_since(struct node *node, const struct note *note, const struct row *row,
-                              const struct history_entry *former)
+static bool is_answered_since(struct node *node, const struct relink *note,
+                              const struct relink_row *row, const struct history_entry *former)
 {
     struct slice values[TIERS_ALL];
 
@@ -345,7 +158,7 @@ static bool is_answered_since(struct node *node, const struct note *note, const 
 /* Give the answer, and all edits since the link followed, to the kept record's own member.
  * Return NOT_FOUND if that is impossible. */
 static enum status hand_over(struct node *node, const uint8_t id[ID_SIZE],
-                             const struct note *note, const struct row *row,
+                             const struct relink *note, const struct relink_row *row,
                              const struct hq_merges_answer *answer)
 {
     struct history_entry former;
@@ -367,7 +180,7 @@ static enum status hand_over(struct node *node, const uint8_t id[ID_SIZE],
 /* Take HQ's former layer from the history, if that still has it.  HQ does not send one to a
  * chapter that the record no longer names. */
 static void write_former_layer(struct node *node, const uint8_t id[ID_SIZE],
-                               const struct note *note, struct mp_writer *writer)
+                               const struct relink *note, struct mp_writer *writer)
 {
     struct history_entry entry;
     struct layers layers;
@@ -381,8 +194,8 @@ static void write_former_layer(struct node *node, const uint8_t id[ID_SIZE],
     layers_write(&layers, writer);
 }
 
-static enum status relink(struct node *node, const uint8_t id[ID_SIZE], const struct note *note,
-                          struct link_state state)
+static enum status relink(struct node *node, const uint8_t id[ID_SIZE],
+                          const struct relink *note, struct link_state state)
 {
     CLEANUP(mp_writer_done) struct mp_writer layer = { 0 };
     char state_text[LINK_STATE_SIZE];
@@ -408,7 +221,7 @@ static enum status relink(struct node *node, const uint8_t id[ID_SIZE], const st
 
 /* The other person's application may have reopened the answer for the kept record.  HQ then
  * sends that record's own time. */
-static enum status forget_application(struct node *node, const struct note *note)
+static enum status forget_application(struct node *node, const struct relink *note)
 {
     char state_text[LINK_STATE_SIZE];
     struct linked_member kept;
@@ -425,17 +238,18 @@ static enum status forget_application(struct node *node, const struct note *note
 enum outcome { NOTE_HOLDS, NOTE_SEPARATED, NOTE_WAITS, NOTE_DONE };
 
 /* Take the next step for a member whose merge is undone. */
-static enum status revert(struct node *node, const uint8_t id[ID_SIZE], const struct note *note,
-                          const struct hq_merges_answer *answer, enum outcome *out)
+static enum status revert(struct node *node, const uint8_t id[ID_SIZE],
+                          const struct relink *note, const struct hq_merges_answer *answer,
+                          enum outcome *out)
 {
     enum status status = link_may_write(node) ? separate(node, id, note->bulk) : REFUSED;
-    struct row row;
+    struct relink_row row;
 
     *out = NOTE_SEPARATED;
     if (status != NOT_FOUND)
         return status;
     *out = NOTE_DONE;
-    if (!read_row(node, id, &row) || memcmp(row.hq_id, note->kept, ID_SIZE) != 0)
+    if (!relinks_read_row(node, id, &row) || memcmp(row.hq_id, note->kept, ID_SIZE) != 0)
         return OK;
     if (awaits_entry(node, id, &row, answer)) {
         *out = NOTE_WAITS;
@@ -458,17 +272,17 @@ static enum status revert(struct node *node, const uint8_t id[ID_SIZE], const st
 
 /* Judge a note by the member, or by the one whom they are merged into. */
 static enum status follow_note(struct node *node, const uint8_t id[ID_SIZE],
-                               const struct note *note, const struct hq_merges_answer *answer,
+                               const struct relink *note, const struct hq_merges_answer *answer,
                                enum outcome *out)
 {
     uint8_t present[ID_SIZE];
-    struct row row;
+    struct relink_row row;
 
     memcpy(present, id, ID_SIZE);
     *out = NOTE_HOLDS;
     if (merges_resolve(node, present) != OK)
         return OK;
-    if (!read_row(node, present, &row)) {
+    if (!relinks_read_row(node, present, &row)) {
         *out = may_come_back(node, present, note) ? NOTE_HOLDS : NOTE_DONE;
         return OK;
     }
@@ -486,12 +300,11 @@ static enum status judge(struct node *node, const char *name, struct slice value
                          const struct hq_merges_answer *answer, enum outcome *out)
 {
     enum status status = OK;
-    uint8_t id[ID_SIZE];
-    struct note note;
+    struct relink note;
 
     *out = NOTE_DONE;
-    if (member_of(name, id) && decode(value, &note))
-        status = follow_note(node, id, &note, answer, out);
+    if (relinks_decode(name, value, &note))
+        status = follow_note(node, note.member, &note, answer, out);
     if (status != OK || *out != NOTE_DONE)
         return status;
     return turn_write(node) == NULL ? node->turn->error
@@ -514,7 +327,7 @@ static enum status revert_all(struct node *node, const struct hq_merges_answer *
            OK) {
         enum outcome outcome;
 
-        if (strncmp(name, newer, PREFIX_LENGTH) == 0)
+        if (strncmp(name, newer, RELINK_PREFIX_LENGTH) == 0)
             continue;
         if ((status = judge(node, name, value, answer, &outcome)) != OK)
             return status;
@@ -578,5 +391,5 @@ bool hq_merges_will_return(struct node *node, const uint8_t hq_id[ID_SIZE])
     if (!node->hq_links->merges_wait)
         return false;
     application_member_id(hq_id, node->self->code, id);
-    return hq_merges_followed_at(node, id) != 0;
+    return relinks_followed_at(node, id) != 0;
 }

@@ -2,7 +2,7 @@
 /* hq_merges.h - Give a member their own link back when HQ undoes a merge (R29.14).
  *
  * A link follows HQ's merge to the kept record, and the chapter may then merge two members.
- * refresh.c notes here where the link came from.  intake.c and endings.c revert what no longer
+ * relinks.h notes where the link came from.  intake.c and endings.c revert what no longer
  * holds before they act on HQ's feed. */
 #ifndef CHAPTERD_APPLICATIONS_HQ_MERGES_H
 #define CHAPTERD_APPLICATIONS_HQ_MERGES_H
@@ -11,19 +11,9 @@
 
 struct node;
 
-/* Note that this member's link is about to follow a merge to HQ's record `kept`.  Return
- * REFUSED if members may not change now. */
-enum status hq_merges_note(struct node *node, const uint8_t id[ID_SIZE],
-                           const uint8_t kept[ID_SIZE]) MUST_CHECK;
-/* Do the same for a link that has followed in history entry `number`, unless it has a note.
- * `bulk` is the number of the chapter's newest bulk change at that time. */
-enum status hq_merges_note_earlier(struct node *node, uint64_t number, uint64_t bulk,
-                                   const uint8_t kept[ID_SIZE]) MUST_CHECK;
 /* Let the links of the records that were merged into `kept` follow now, so that its entry adds
  * no applicant.  That applicant would come back if HQ undid the merge. */
 enum status hq_merges_follow(struct node *node, const uint8_t kept[ID_SIZE]) MUST_CHECK;
-/* Return this chapter's sequence number when the member's link last followed, or 0. */
-uint64_t hq_merges_followed_at(struct node *node, const uint8_t id[ID_SIZE]);
 /* Note whose values a member shows, who has just got the layer of HQ's record `hq_id`. */
 enum status hq_merges_note_layer(struct node *node, const uint8_t id[ID_SIZE],
                                  const uint8_t hq_id[ID_SIZE]) MUST_CHECK;

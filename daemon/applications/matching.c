@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* matching.c - Compare linked members with the chapter's other members by name and address. */
 #include "daemon/applications/matching.h"
-#include "daemon/applications/hq_merges.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/applications/relinks.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
 #include "daemon/members/merge.h"
@@ -102,8 +102,8 @@ static bool gives_way(struct node *node, const struct linked_member *other,
 {
     const bool is_listed = is_listed_row(node, member->id);
     /* If HQ undoes its merge, later edits stay with the person whose name was shown. */
-    const uint64_t followed = hq_merges_followed_at(node, member->id);
-    const uint64_t other_followed = hq_merges_followed_at(node, other->id);
+    const uint64_t followed = relinks_followed_at(node, member->id);
+    const uint64_t other_followed = relinks_followed_at(node, other->id);
 
     if (is_listed != is_listed_row(node, other->id))
         return is_listed;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* refresh.c - Compare a linked member's row with the rule, and let the gate correct it. */
 #include "daemon/applications/refresh.h"
-#include "daemon/applications/hq_merges.h"
 #include "daemon/applications/intake.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/applications/relinks.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
@@ -115,7 +115,7 @@ enum status refresh_member(struct node *node, const struct linked_member *member
 
     if (!asks && !link_may_release(&row.layers, state, &row.terms) && is_current(&row, state))
         return OK;
-    if (is_merged && (status = hq_merges_note(node, member->id, row.person.id)) != OK)
+    if (is_merged && (status = relinks_note(node, member->id, row.person.id)) != OK)
         return status;
     state.held = state.known ? state.held && !releases : node->self->upgraded_s != 0;
     node->intake->asks_after_pass |= asks;

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* relinks.h - Keep a note for each link that has followed a merge at HQ (R29.14).
+ *
+ * hq_merges.h reverts the link with that note if HQ undoes the merge. */
+#ifndef CHAPTERD_APPLICATIONS_RELINKS_H
+#define CHAPTERD_APPLICATIONS_RELINKS_H
+
+#include "daemon/turn/meta.h"
+#include "proto/members/link_rule.h"
+
+struct node;
+struct store_txn;
+
+/* The names of a member's notes share a prefix of this length, and the newest comes first. */
+#define RELINK_PREFIX_LENGTH (sizeof META_RELINKED - 1 + UUID_TEXT_SIZE)
+
+/* All but `kept` describe the time before the link followed. */
+struct relink {
+    uint8_t member[ID_SIZE];
+    uint64_t seq;            /* this chapter's sequence number */
+    uint8_t former[ID_SIZE]; /* HQ's record that the member was linked to */
+    uint8_t kept[ID_SIZE];   /* the record that the link has followed to */
+    uint64_t bulk;           /* the number of the chapter's newest bulk change */
+    uint64_t history;        /* and that of its newest history entry */
+    enum member_status answer;
+    uint64_t applied_s;
+    bool dropped;
+    bool listed;
+};
+
+/* What a member's row says. */
+struct relink_row {
+    uint8_t hq_id[ID_SIZE];
+    enum member_status answer;
+    uint64_t version;
+    struct link_state state;
+    bool listed;
+};
+
+bool relinks_read_row(struct node *node, const uint8_t id[ID_SIZE], struct relink_row *row);
+/* Decode a note from its name and value in the meta table. */
+bool relinks_decode(const char *name, struct slice value, struct relink *note);
+/* Get the member's newest note. */
+bool relinks_newest(struct node *node, const uint8_t id[ID_SIZE], struct relink *note);
+/* Return this chapter's sequence number when the member's link last followed, or 0. */
+uint64_t relinks_followed_at(struct node *node, const uint8_t id[ID_SIZE]);
+
+/* Note that this member's link is about to follow a merge to HQ's record `kept`.  Return
+ * REFUSED if members may not change now. */
+enum status relinks_note(struct node *node, const uint8_t id[ID_SIZE],
+                         const uint8_t kept[ID_SIZE]) MUST_CHECK;
+/* Do the same for a link that has followed in history entry `number`, unless it has a note.
+ * `bulk` is the number of the chapter's newest bulk change at that time. */
+enum status relinks_note_earlier(struct node *node, uint64_t number, uint64_t bulk,
+                                 const uint8_t kept[ID_SIZE]) MUST_CHECK;
+
+#endif
