@@ -7,6 +7,7 @@
 #include "daemon/applications/hand_over.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/applications/lost_merges.h"
 #include "daemon/applications/relinks.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/gate/link_facts.h"
@@ -14,6 +15,7 @@
 #include "daemon/gate/merges.h"
 #include "daemon/members/borrowed.h"
 #include "daemon/members/merge.h"
+#include "daemon/members/undo_from_facts.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/transfers/transfers.h"
@@ -79,16 +81,18 @@ static bool may_come_back(struct node *node, const uint8_t id[ID_SIZE],
 
 /* Undo the last merge that has followed from HQ's.  Return NOT_FOUND if there is none, or if
  * the operator has merged the member since. */
-static enum status separate(struct node *node, const uint8_t id[ID_SIZE], uint64_t after_bulk)
+static enum status separate(struct node *node, const struct relink *note)
 {
     uint8_t present[ID_SIZE];
     enum status status;
 
-    memcpy(present, id, ID_SIZE);
+    memcpy(present, note->member, ID_SIZE);
     if ((status = transfers_make_room(node)) != OK ||
         (status = merges_resolve(node, present)) != OK)
         return status;
-    return merge_undo_last(node, present, after_bulk, HISTORY_BY_HQ);
+    status = merge_undo_last(node, present, note->bulk, HISTORY_BY_HQ);
+    return status == NOT_FOUND ? undo_from_facts(node, present, note->seq, note->history)
+                               : status;
 }
 
 /* An applicant has been shown with the kept record's details, so answers and edits are about
@@ -132,27 +136,58 @@ static enum status ask_for_entry(struct node *node, const uint8_t id[ID_SIZE],
     return row->version != 0 ? LINK_UPDATE(node, id, { HQ_VERSION_FIELD, "" }) : OK;
 }
 
-/* Read the entry that has the member as they were before the link followed. */
-static bool read_former(struct node *node, const uint8_t id[ID_SIZE], const struct relink *note,
-                        struct history_entry *out)
+/* Get a recovered member with the former standing, or with the present one if there is none.
+ * The member shows no details from HQ until the former record's entry has come. */
+static bool rebuild_former(struct node *node, const struct relink *note,
+                           struct chapter_view *out)
+{
+    struct slice values[TIERS_ALL];
+    struct mp_writer writer;
+    struct layers layers;
+
+    if (!typed_records_get_member(node, note->member, values))
+        return false;
+    if (note->standing_size != 0)
+        merge_facts_apply(slice_of(note->standing, note->standing_size), values, &layers);
+    else
+        layers_read(values, &layers);
+    layers_edit(&layers, "status")->own = slice_of_text(member_status_name(note->answer));
+    if (note->has_kept_layer)
+        merge_facts_hide_person(&layers);
+    layers_show_own(&layers);
+    mp_writer_init(&writer, out->bytes, sizeof out->bytes);
+    layers_write(&layers, &writer);
+    out->values[TIER_FEDERATION] = mp_writer_bytes(&writer);
+    out->values[TIER_HQ] = out->values[TIER_CHAPTER] = SLICE_NONE;
+    return writer.status == OK;
+}
+
+/* Get the member as they were before the link followed. */
+static bool read_former(struct node *node, const struct relink *note, struct chapter_view *out)
 {
     struct store_history_entry stored;
+    struct history_entry entry;
 
-    return store_next_history(&node->turn->txn, note->history, &stored) == OK &&
-           stored.number == note->history + 1 && history_read(stored.value, out) &&
-           memcmp(out->id, id, ID_SIZE) == 0;
+    if (note->is_recovered)
+        return rebuild_former(node, note, out);
+    if (store_next_history(&node->turn->txn, note->history, &stored) != OK ||
+        stored.number != note->history + 1 || !history_read(stored.value, &entry) ||
+        memcmp(entry.id, note->member, ID_SIZE) != 0)
+        return false;
+    memcpy(out->values, entry.before, sizeof out->values);
+    return true;
 }
 
 /* Declining a reopened application changes only the date of the answer. */
 static bool is_answered_since(struct node *node, const struct relink *note,
-                              const struct relink_row *row, const struct history_entry *former)
+                              const struct relink_row *row, const struct chapter_view *former)
 {
     struct slice values[TIERS_ALL];
 
     return row->answer != note->answer ||
-           (typed_records_get_member(node, former->id, values) &&
+           (typed_records_get_member(node, note->member, values) &&
             !slice_equal(history_text(values, ANSWERED_FIELD),
-                         history_text(former->before, ANSWERED_FIELD)));
+                         history_text(former->values, ANSWERED_FIELD)));
 }
 
 /* Give the answer, and all edits since the link followed, to the kept record's own member.
@@ -161,33 +196,32 @@ static enum status hand_over(struct node *node, const uint8_t id[ID_SIZE],
                              const struct relink *note, const struct relink_row *row,
                              const struct hq_merges_answer *answer)
 {
-    struct history_entry former;
+    struct chapter_view former;
     struct applicant entry;
     uint8_t other[ID_SIZE];
     enum status status;
 
     if (!hq_links_find_other(node, note->kept, id, other) &&
-        find_entry(answer, note->kept, &entry) && read_former(node, id, note, &former) &&
+        find_entry(answer, note->kept, &entry) && read_former(node, note, &former) &&
         (status = answer->add_applicant(node, entry)) != OK)
         return status;
-    if (!hq_links_find_other(node, note->kept, id, other) ||
-        !read_former(node, id, note, &former))
+    if (!hq_links_find_other(node, note->kept, id, other) || !read_former(node, note, &former))
         return NOT_FOUND;
-    return hand_over_edits(node, id, former.before, other,
+    return hand_over_edits(node, id, former.values, other,
                            is_answered_since(node, note, row, &former));
 }
 
 /* Take HQ's former layer from the history, if that still has it.  HQ does not send one to a
  * chapter that the record no longer names. */
-static void write_former_layer(struct node *node, const uint8_t id[ID_SIZE],
-                               const struct relink *note, struct mp_writer *writer)
+static void write_former_layer(struct node *node, const struct relink *note,
+                               struct mp_writer *writer)
 {
-    struct history_entry entry;
+    struct chapter_view former;
     struct layers layers;
 
-    if (!read_former(node, id, note, &entry))
+    if (!read_former(node, note, &former))
         return;
-    layers_read(entry.before, &layers);
+    layers_read(former.values, &layers);
     for (size_t i = 0; i < layers.count; i++)
         layers.fields[i] =
             (struct layer_field){ .name = layers.fields[i].name, .shown = layers.fields[i].hq };
@@ -202,7 +236,7 @@ static enum status relink(struct node *node, const uint8_t id[ID_SIZE],
     char hq_id[UUID_TEXT_SIZE];
 
     mp_writer_init_heap(&layer, LAYERS_SIZE_MAX);
-    write_former_layer(node, id, note, &layer);
+    write_former_layer(node, note, &layer);
     if (layer.status != OK)
         return layer.status;
     state.applied_s = note->applied_s;
@@ -235,14 +269,14 @@ static enum status forget_application(struct node *node, const struct relink *no
 }
 
 /* What has become of a note. */
-enum outcome { NOTE_HOLDS, NOTE_SEPARATED, NOTE_WAITS, NOTE_DONE };
+enum outcome { NOTE_HOLDS, NOTE_DEFERRED, NOTE_SEPARATED, NOTE_WAITS, NOTE_DONE };
 
 /* Take the next step for a member whose merge is undone. */
 static enum status revert(struct node *node, const uint8_t id[ID_SIZE],
                           const struct relink *note, const struct hq_merges_answer *answer,
                           enum outcome *out)
 {
-    enum status status = link_may_write(node) ? separate(node, id, note->bulk) : REFUSED;
+    enum status status = link_may_write(node) ? separate(node, note) : REFUSED;
     struct relink_row row;
 
     *out = NOTE_SEPARATED;
@@ -263,11 +297,25 @@ static enum status revert(struct node *node, const uint8_t id[ID_SIZE],
         node->linked->ask_again = true;
         return borrowed_note(node, id, note->former, 1);
     }
-    /* The entry that followed the merge has the member's own values. */
+    /* The entry that followed the merge has the member's own values, but a recovery has lost
+     * it. */
+    const uint64_t first_borrowed = note->history + (note->is_recovered ? 1 : 2);
+
     if ((status = relink(node, id, note, row.state)) != OK ||
-        (status = borrowed_note(node, id, note->kept, note->history + 2)) != OK)
+        (status = borrowed_note(node, id, note->kept, first_borrowed)) != OK)
         return status;
     return forget_application(node, note);
+}
+
+/* The member who has absorbed this one may have followed a later merge, which HQ has undone too.
+ * That must be reverted first, or the separation would look like an edit to hand over. */
+static bool is_behind_later_move(struct node *node, const struct relink *note,
+                                 const uint8_t present[ID_SIZE])
+{
+    struct relink later;
+
+    return relinks_newest(node, present, &later) && later.seq > note->seq &&
+           is_undone(node, &later);
 }
 
 /* Judge a note by the member, or by the one whom they are merged into. */
@@ -293,7 +341,13 @@ static enum status follow_note(struct node *node, const uint8_t id[ID_SIZE],
         *out = NOTE_DONE;
         return OK;
     }
-    return revert(node, id, note, answer, out);
+    if (is_behind_later_move(node, note, present)) {
+        *out = NOTE_DEFERRED;
+        return OK;
+    }
+    const enum status status = revert(node, id, note, answer, out);
+
+    return status == OK && *out == NOTE_DONE ? relinks_withdraw(node, note) : status;
 }
 
 static enum status judge(struct node *node, const char *name, struct slice value,
@@ -318,6 +372,8 @@ static enum status revert_all(struct node *node, const struct hq_merges_answer *
     char newer[META_NAME_SIZE] = ""; /* a note that stays, and covers the member's older ones */
     unsigned separated = 0;
     bool waits = false;
+    bool deferred = false;
+    bool finished = false;
     struct slice value;
     enum status status;
 
@@ -336,11 +392,13 @@ static enum status revert_all(struct node *node, const struct hq_merges_answer *
         if (outcome != NOTE_DONE)
             memcpy(newer, name, sizeof newer);
         waits |= outcome == NOTE_WAITS;
+        deferred |= outcome == NOTE_DEFERRED;
+        finished |= outcome == NOTE_DONE;
     }
     if (status != NOT_FOUND)
         return status;
     node->hq_links->merges_wait = waits;
-    return separated != 0 ? AGAIN : OK;
+    return separated != 0 || (deferred && finished) ? AGAIN : OK;
 }
 
 /* HQ may erase someone who has no member here, so that no other erasure would start a pass. */
@@ -372,7 +430,8 @@ enum status hq_merges_revert(struct node *node)
     enum status status = OK;
 
     if ((links->merges_epoch != hq->epoch || links->merges_seq != hq->seq) &&
-        (status = revert_all(node, NULL)) == OK && (status = purge_borrowed(node)) == OK) {
+        (status = lost_merges_recover(node)) == OK && (status = revert_all(node, NULL)) == OK &&
+        (status = purge_borrowed(node)) == OK) {
         links->merges_epoch = hq->epoch;
         links->merges_seq = hq->seq;
     }

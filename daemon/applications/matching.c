@@ -68,6 +68,8 @@ static enum status unite(struct node *node, const uint8_t keep[ID_SIZE],
     struct write_result result;
     const enum status status = link_may_write(node) ? transfers_make_room(node) : REFUSED;
 
+    merge.has_facts =
+        relinks_followed_at(node, keep) != 0 || relinks_followed_at(node, other) != 0;
     return status == OK ? merge_members(node, &merge, keep, other, HISTORY_BY_HQ, &result)
                         : status;
 }
@@ -170,7 +172,7 @@ static enum status ask_if_similar(struct node *node, const struct linked_member 
 }
 
 /* Find the person's former row, which a merge that HQ has undone led to another record.
- * hq_merges.h has no note of that after a restore or an upgrade. */
+ * relinks.h may have no note of that after a restore or an upgrade. */
 static bool find_former(struct node *node, const struct linked_member *member,
                         const uint8_t hq_id[ID_SIZE], uint8_t id[ID_SIZE])
 {

@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* relinks.c - Store the notes in the meta table.
+/* relinks.c - Store the notes in the meta table, and their copies in the feed.
  *
  *   "relinked.ID.N" -> [former record, kept record, newest bulk change, newest history entry,
  *                       answer, applied, dropped, listed]
  *
- * N falls as this chapter's sequence number rises. */
+ * N falls as this chapter's sequence number rises.  A note that a recovery has made ends with
+ * two more values: has the kept layer, standing. */
 #include "daemon/applications/relinks.h"
 #include "daemon/applications/link_write.h"
+#include "daemon/gate/merges.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -17,11 +20,13 @@
 #include "proto/members/application.h"
 
 #include <inttypes.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define NOTE_SIZE_MAX (2 * ID_SIZE + 48)
+#define NOTE_SIZE_MAX (2 * ID_SIZE + STANDING_SIZE_MAX + 48)
+#define COPY_SIZE_MAX 128
 
 static bool read_version(const struct node *node, const uint8_t id[ID_SIZE],
                          const struct slice values[TIERS_ALL], struct relink_row *row)
@@ -66,7 +71,7 @@ bool relinks_decode(const char *name, struct slice value, struct relink *note)
         return false;
     note->seq = UINT64_MAX - strtoull(name + RELINK_PREFIX_LENGTH, NULL, 10);
     mp_reader_init(&reader, value);
-    mp_read_array_exact(&reader, 8);
+    note->is_recovered = mp_read_array(&reader, 10) == 10;
     mp_read_bin_exact(&reader, note->former, ID_SIZE);
     mp_read_bin_exact(&reader, note->kept, ID_SIZE);
     note->bulk = mp_read_uint(&reader, UINT64_MAX);
@@ -75,6 +80,13 @@ bool relinks_decode(const char *name, struct slice value, struct relink *note)
     note->applied_s = mp_read_uint(&reader, UINT64_MAX);
     note->dropped = mp_read_bool(&reader);
     note->listed = mp_read_bool(&reader);
+    note->has_kept_layer = note->is_recovered && mp_read_bool(&reader);
+    const struct slice standing =
+        note->is_recovered ? mp_read_bin(&reader, STANDING_SIZE_MAX) : SLICE_NONE;
+
+    note->standing_size = standing.size;
+    if (standing.size != 0)
+        memcpy(note->standing, standing.data, standing.size);
     return mp_reader_finish(&reader) == OK;
 }
 
@@ -86,7 +98,7 @@ static enum status put(struct store_txn *txn, const struct relink *note)
 
     name_of(note, name);
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, 8);
+    mp_write_array(&writer, note->is_recovered ? 10 : 8);
     mp_write_bin(&writer, note->former, ID_SIZE);
     mp_write_bin(&writer, note->kept, ID_SIZE);
     mp_write_uint(&writer, note->bulk);
@@ -95,8 +107,121 @@ static enum status put(struct store_txn *txn, const struct relink *note)
     mp_write_uint(&writer, note->applied_s);
     mp_write_bool(&writer, note->dropped);
     mp_write_bool(&writer, note->listed);
+    if (note->is_recovered) {
+        mp_write_bool(&writer, note->has_kept_layer);
+        mp_write_bin(&writer, note->standing, note->standing_size);
+    }
     ASSERT(writer.status == OK);
     return store_put_meta(txn, name, mp_writer_bytes(&writer));
+}
+
+/* Store a note with the present numbers of the bulk changes and the history. */
+static enum status put_now(struct store_txn *txn, struct relink *note)
+{
+    enum status status = store_get_meta_uint(txn, META_BULKS, &note->bulk);
+
+    if (status == OK)
+        status = store_last_history(txn, &note->history);
+    return status == OK ? put(txn, note) : status;
+}
+
+/* --- the copies in the feed --------------------------------------------------------------- */
+
+/* A copy is an arrival that is empty in tier federation, and so means nothing to other nodes. */
+static void copy_id_of(const uint8_t id[ID_SIZE], const uint8_t kept[ID_SIZE],
+                       uint8_t out[ID_SIZE])
+{
+    uint8_t input[16 + 2 * ID_SIZE] = "chapterd back 1";
+    uint8_t slot[ID_SIZE];
+
+    memcpy(input + 16, id, ID_SIZE);
+    memcpy(input + 16 + ID_SIZE, kept, ID_SIZE);
+    crypto_generichash(slot, sizeof slot, input, sizeof input, NULL, 0);
+    erased_record_id(RECORD_ARRIVAL, slot, out);
+}
+
+/* A full feed must not keep the link from following. */
+static enum status put_copy(struct node *node, const struct relink *note, struct slice value)
+{
+    uint8_t id[ID_SIZE];
+
+    copy_id_of(note->member, note->kept, id);
+    const enum status status =
+        typed_records_put(node, RECORD_ARRIVAL, id, slice_of_text("\x80"), value);
+
+    return status == TOO_LARGE ? OK : status;
+}
+
+static enum status publish(struct node *node, const struct relink *note)
+{
+    uint8_t bytes[COPY_SIZE_MAX];
+    uint8_t former[ID_SIZE];
+    struct mp_writer writer;
+
+    /* The id must not outlast HQ's erasure of the person. */
+    erased_record_id(RECORD_ERASURE, note->former, former);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    const size_t map = mp_map_begin(&writer);
+    mp_write_key_text(&writer, "answer", member_status_name(note->answer));
+    mp_write_key_uint(&writer, "applied", note->applied_s);
+    if (note->dropped)
+        mp_write_key_bool(&writer, "dropped", true);
+    mp_write_text(&writer, "former");
+    mp_write_bin(&writer, former, ID_SIZE);
+    if (note->listed)
+        mp_write_key_bool(&writer, "listed", true);
+    mp_write_key_uint(&writer, "seq", note->seq);
+    mp_map_end(&writer, map);
+    ASSERT(writer.status == OK);
+    return put_copy(node, note, mp_writer_bytes(&writer));
+}
+
+enum status relinks_withdraw(struct node *node, const struct relink *note)
+{
+    struct relink copy;
+    const enum status status = relinks_read_published(node, note->member, note->kept, &copy);
+
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    return put_copy(node, note, SLICE_NONE);
+}
+
+enum status relinks_read_published(struct node *node, const uint8_t id[ID_SIZE],
+                                   const uint8_t kept[ID_SIZE], struct relink *note)
+{
+    uint8_t copy_id[ID_SIZE];
+    uint8_t former[ID_SIZE];
+    struct change copy;
+
+    copy_id_of(id, kept, copy_id);
+    if (!typed_records_get(node, node->feeds->own, RECORD_ARRIVAL, copy_id, &copy))
+        return NOT_FOUND;
+    const struct slice value = copy.value[TIER_HQ];
+
+    *note = (struct relink){ .answer = member_status_of(mp_map_text(value, "answer")),
+                             .dropped = mp_map_get(value, "dropped").size != 0,
+                             .listed = mp_map_get(value, "listed").size != 0,
+                             .is_recovered = true };
+    if (!mp_map_get_uint(value, "applied", &note->applied_s) ||
+        !mp_map_get_bin(value, "former", former, ID_SIZE) ||
+        !mp_map_get_uint(value, "seq", &note->seq))
+        return NOT_FOUND;
+    memcpy(note->member, id, ID_SIZE);
+    memcpy(note->kept, kept, ID_SIZE);
+    return merges_find_at_hq(node, kept, former, note->former);
+}
+
+/* --- making notes ------------------------------------------------------------------------- */
+
+enum status relinks_note_recovered(struct node *node, struct relink *note)
+{
+    char name[META_NAME_SIZE];
+    struct slice value;
+
+    name_of(note, name);
+    const enum status status = store_get_meta(&node->turn->txn, name, &value);
+
+    return status == NOT_FOUND ? put_now(&node->turn->txn, note) : status;
 }
 
 static struct relink note_of(const uint8_t id[ID_SIZE], uint64_t seq,
@@ -127,11 +252,9 @@ enum status relinks_note(struct node *node, const uint8_t id[ID_SIZE],
     if (!relinks_read_row(node, id, &row))
         return OK;
     struct relink note = note_of(id, feeds_own_mark(node)->seq, &row, kept);
-    enum status status = store_get_meta_uint(txn, META_BULKS, &note.bulk);
+    const enum status status = put_now(txn, &note);
 
-    if (status == OK)
-        status = store_last_history(txn, &note.history);
-    return status == OK ? put(txn, &note) : status;
+    return status == OK ? publish(node, &note) : status;
 }
 
 static bool has_note(struct store_txn *txn, const uint8_t id[ID_SIZE], uint64_t history)

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* relinks.h - Keep a note for each link that has followed a merge at HQ (R29.14).
  *
- * hq_merges.h reverts the link with that note if HQ undoes the merge. */
+ * hq_merges.h reverts the link with that note if HQ undoes the merge.  The chapter's feed has a
+ * copy, from which lost_merges.h makes the note again after a restore (R29.17). */
 #ifndef CHAPTERD_APPLICATIONS_RELINKS_H
 #define CHAPTERD_APPLICATIONS_RELINKS_H
 
+#include "daemon/members/merge_facts.h"
 #include "daemon/turn/meta.h"
 #include "proto/members/link_rule.h"
 
 struct node;
-struct store_txn;
 
 /* The names of a member's notes share a prefix of this length, and the newest comes first. */
 #define RELINK_PREFIX_LENGTH (sizeof META_RELINKED - 1 + UUID_TEXT_SIZE)
@@ -26,6 +27,11 @@ struct relink {
     uint64_t applied_s;
     bool dropped;
     bool listed;
+    /* A recovery has made the note, so that the two numbers are from that time. */
+    bool is_recovered;
+    bool has_kept_layer;  /* the recovered member has HQ's layer of the kept record */
+    size_t standing_size; /* 0 unless the chapter had merged the recovered member */
+    uint8_t standing[STANDING_SIZE_MAX];
 };
 
 /* What a member's row says. */
@@ -53,5 +59,13 @@ enum status relinks_note(struct node *node, const uint8_t id[ID_SIZE],
  * `bulk` is the number of the chapter's newest bulk change at that time. */
 enum status relinks_note_earlier(struct node *node, uint64_t number, uint64_t bulk,
                                  const uint8_t kept[ID_SIZE]) MUST_CHECK;
+
+/* Read the copy of the note about the member's move to `kept`, or return NOT_FOUND. */
+enum status relinks_read_published(struct node *node, const uint8_t id[ID_SIZE],
+                                   const uint8_t kept[ID_SIZE], struct relink *note) MUST_CHECK;
+/* Store a note that was read from its copy, unless this node has it. */
+enum status relinks_note_recovered(struct node *node, struct relink *note) MUST_CHECK;
+/* Empty the copy of a note that has been reverted. */
+enum status relinks_withdraw(struct node *node, const struct relink *note) MUST_CHECK;
 
 #endif

@@ -63,21 +63,17 @@ enum status merges_check(struct node *node, const uint8_t keep[ID_SIZE], const u
 }
 
 enum status merges_link(struct node *node, const uint8_t keep[ID_SIZE],
-                        const uint8_t other[ID_SIZE])
+                        const uint8_t other[ID_SIZE], struct slice facts)
 {
     const struct trail_stop later = trail_here(node, keep);
     const struct trail_stop former = trail_here(node, other);
     struct trail_stop slot;
-    struct trail_stop written;
     enum status status = find_slot(node, &later, other, &slot);
 
     if (status == OK)
         status = trail_put(node, RECORD_ARRIVAL, slot.member, &former);
-    if ((status != OK && status != EXISTS) ||
-        (status = trail_put(node, RECORD_DEPARTURE, other, &later)) != OK)
-        return status;
-    status = trail_follow(node, RECORD_DEPARTURE, &former, &written);
-    return status == NOT_FOUND ? TOO_LARGE : status;
+    return status == OK || status == EXISTS ? trail_put_merge(node, other, &later, facts)
+                                            : status;
 }
 
 /* A recovery would bring back a departure that was removed, so it is emptied instead. */
@@ -208,4 +204,60 @@ enum status merges_collect_earlier(struct node *node, const struct trail_stop *k
                                    struct merged_records *records)
 {
     return collect(node, *keep, TRAIL_STOPS_MAX, records);
+}
+
+static bool is_collected(const struct merged_records *records, const uint8_t id[ID_SIZE])
+{
+    for (size_t i = 0; i < records->count; i++)
+        if (memcmp(records->list[i].member, id, ID_SIZE) == 0)
+            return true;
+    return false;
+}
+
+/* Append the records in the index of `keep`, including those whose merge is undone. */
+static enum status collect_indexed(struct node *node, const struct trail_stop *keep,
+                                   struct merged_records *records)
+{
+    for (uint8_t number = 0; number < MERGES_MAX && records->count < COUNT_OF(records->list);
+         number++) {
+        const struct trail_stop slot = slot_of(keep, number);
+        struct trail_stop other;
+        const enum status status = trail_follow(node, RECORD_ARRIVAL, &slot, &other);
+
+        if (status != OK)
+            return status == NOT_FOUND ? OK : status;
+        if (!is_collected(records, other.member))
+            records->list[records->count++] = other;
+    }
+    return OK;
+}
+
+enum status merges_collect_ever(struct node *node, const struct trail_stop *keep,
+                                struct merged_records *records)
+{
+    size_t next = records->count;
+    enum status status = collect_indexed(node, keep, records);
+
+    while (status == OK && next < records->count)
+        status = collect_indexed(node, &records->list[next++], records);
+    return status;
+}
+
+enum status merges_find_at_hq(struct node *node, const uint8_t keep[ID_SIZE],
+                              const uint8_t erasure[ID_SIZE], uint8_t out_id[ID_SIZE])
+{
+    const struct trail_stop record = trail_at("hq", keep);
+    struct merged_records records = { .count = 1, .list = { record } };
+    const enum status status = merges_collect_ever(node, &record, &records);
+
+    for (size_t i = 0; i < records.count && status == OK; i++) {
+        uint8_t id[ID_SIZE];
+
+        erased_record_id(RECORD_ERASURE, records.list[i].member, id);
+        if (memcmp(id, erasure, ID_SIZE) == 0) {
+            memcpy(out_id, records.list[i].member, ID_SIZE);
+            return OK;
+        }
+    }
+    return status == OK ? NOT_FOUND : status;
 }

@@ -15,9 +15,10 @@
  * `other` is NULL for a member who has yet to arrive. */
 enum status merges_check(struct node *node, const uint8_t keep[ID_SIZE],
                          const uint8_t *other) MUST_CHECK;
-/* Returns TOO_LARGE, without failing the turn, if the feed is full. */
+/* `facts` may be empty (members/merge_facts.h).  Returns TOO_LARGE, without failing the turn,
+ * if the feed is full. */
 enum status merges_link(struct node *node, const uint8_t keep[ID_SIZE],
-                        const uint8_t other[ID_SIZE]) MUST_CHECK;
+                        const uint8_t other[ID_SIZE], struct slice facts) MUST_CHECK;
 enum status merges_unlink(struct node *node, const uint8_t other[ID_SIZE]) MUST_CHECK;
 /* Get the member into whom `other` was merged.  Returns NOT_FOUND if it was not merged away. */
 enum status merges_kept(struct node *node, const uint8_t other[ID_SIZE],
@@ -45,5 +46,12 @@ enum status merges_collect(struct node *node, const struct trail_stop *keep,
 /* Do the same for all earlier memberships of the person too, in whichever chapter. */
 enum status merges_collect_earlier(struct node *node, const struct trail_stop *keep,
                                    struct merged_records *records) MUST_CHECK;
+/* Do the same as merges_collect(), but include the records whose merge is undone. */
+enum status merges_collect_ever(struct node *node, const struct trail_stop *keep,
+                                struct merged_records *records) MUST_CHECK;
+/* Among HQ's record `keep` and those records, find the one whose erasure would have this id. */
+enum status merges_find_at_hq(struct node *node, const uint8_t keep[ID_SIZE],
+                              const uint8_t erasure[ID_SIZE],
+                              uint8_t out_id[ID_SIZE]) MUST_CHECK;
 
 #endif

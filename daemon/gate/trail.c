@@ -29,9 +29,16 @@ static void mask(enum record_type type, const uint8_t member[ID_SIZE], uint8_t o
 /* What a departure says about the arrival (R24.15). */
 enum trail_end { END_UNKNOWN, END_ARRIVED, END_LOST };
 
+/* What a record has besides the other membership. */
+struct extras {
+    bool names_member;
+    enum trail_end end;
+    const struct slice *without; /* may be NULL */
+    struct slice hq;             /* the value of tier hq */
+};
+
 static enum status put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
-                       struct trail_stop other, bool names_member, enum trail_end end,
-                       const struct slice *without)
+                       struct trail_stop other, struct extras extras)
 {
     uint8_t bytes[128 + TRANSFER_WITHOUT_MAX * TRANSFER_NAME_HASH_SIZE];
     uint8_t id[ID_SIZE];
@@ -39,53 +46,64 @@ static enum status put(struct node *node, enum record_type type, const uint8_t m
 
     mask(type, member, other.member);
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, 2u + names_member + (end != END_UNKNOWN) + (without != NULL));
-    if (end == END_ARRIVED)
+    const size_t map = mp_map_begin(&writer);
+    if (extras.end == END_ARRIVED)
         mp_write_key_bool(&writer, "arrival", true);
     mp_write_key_text(&writer, "chapter", other.chapter);
-    if (end == END_LOST)
+    if (extras.end == END_LOST)
         mp_write_key_bool(&writer, "lost", true);
-    if (names_member) {
+    if (extras.names_member) {
         mp_write_text(&writer, "member");
         mp_write_bin(&writer, member, ID_SIZE);
     }
     mp_write_text(&writer, "other");
     mp_write_bin(&writer, other.member, ID_SIZE);
-    if (without != NULL) {
+    if (extras.without != NULL) {
         mp_write_text(&writer, "without");
-        mp_write_bin(&writer, without->data, without->size);
+        mp_write_bin(&writer, extras.without->data, extras.without->size);
     }
+    mp_map_end(&writer, map);
     ASSERT(writer.status == OK);
     erased_record_id(type, member, id);
-    return typed_records_put(node, type, id, mp_writer_bytes(&writer), SLICE_NONE);
+    return typed_records_put(node, type, id, mp_writer_bytes(&writer), extras.hq);
 }
 
 enum status trail_put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
                       const struct trail_stop *other)
 {
-    const enum status status =
-        put(node, type, member, *other, type == RECORD_DEPARTURE, END_UNKNOWN, NULL);
+    const enum status status = put(node, type, member, *other,
+                                   (struct extras){ .names_member = type == RECORD_DEPARTURE });
 
     return status == TOO_LARGE ? OK : status;
+}
+
+enum status trail_put_merge(struct node *node, const uint8_t member[ID_SIZE],
+                            const struct trail_stop *keep, struct slice facts)
+{
+    return put(node, RECORD_DEPARTURE, member, *keep,
+               (struct extras){ .names_member = true, .hq = facts });
 }
 
 enum status trail_depart(struct node *node, const struct transfer *transfer)
 {
     const struct trail_stop later = trail_after(transfer);
     struct trail_stop former;
-    enum status status;
+    const struct extras extras = {
+        .names_member = true,
+        .end = trail_follow(node, RECORD_ARRIVAL, &later, &former) == OK ? END_ARRIVED
+                                                                         : END_UNKNOWN,
+        .without = transfer->state == TRANSFER_RELEASED ? &transfer->without : NULL
+    };
+    const enum status status = put(node, RECORD_DEPARTURE, transfer->member, later, extras);
 
-    status = put(node, RECORD_DEPARTURE, transfer->member, later, true,
-                 trail_follow(node, RECORD_ARRIVAL, &later, &former) == OK ? END_ARRIVED
-                                                                           : END_UNKNOWN,
-                 transfer->state == TRANSFER_RELEASED ? &transfer->without : NULL);
     return status == TOO_LARGE ? OK : status;
 }
 
 enum status trail_give_up(struct node *node, const uint8_t member[ID_SIZE],
                           const struct trail_stop *later)
 {
-    return put(node, RECORD_DEPARTURE, member, *later, true, END_LOST, NULL);
+    return put(node, RECORD_DEPARTURE, member, *later,
+               (struct extras){ .names_member = true, .end = END_LOST });
 }
 
 static bool get_id(const struct change *record, const char *key, uint8_t out_id[ID_SIZE])
@@ -134,7 +152,7 @@ enum status trail_forget(struct node *node, const uint8_t member[ID_SIZE])
 
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
-    return put(node, RECORD_DEPARTURE, member, later, false, END_UNKNOWN, NULL);
+    return put(node, RECORD_DEPARTURE, member, later, (struct extras){ .names_member = false });
 }
 
 bool trail_is_forgotten(struct node *node, const struct trail_stop *stop)

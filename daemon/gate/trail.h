@@ -25,6 +25,10 @@ struct trail_stop {
  * before or after.  A full feed is no error: the transfer then goes without a record. */
 enum status trail_put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
                       const struct trail_stop *other) MUST_CHECK;
+/* Write the departure of a member who is merged into `keep`.  `facts` is its value in tier hq,
+ * and may be empty.  Returns TOO_LARGE if the feed is full. */
+enum status trail_put_merge(struct node *node, const uint8_t member[ID_SIZE],
+                            const struct trail_stop *keep, struct slice facts) MUST_CHECK;
 /* Write a departure at the end of a transfer, and note whether the arrival is there
  * (R24.15). */
 enum status trail_depart(struct node *node, const struct transfer *transfer) MUST_CHECK;

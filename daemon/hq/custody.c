@@ -158,7 +158,9 @@ static enum status copy_row(struct rewrite *rewrite, struct change row, custody_
         both.tiers = status == OK ? TIERS_HQ : 0;
     }
     row.value[TIER_HQ] = slice_of(empty_map, sizeof empty_map);
-    if ((both.tiers & TIERS_HQ) && !BUG(CUSTODY_LOSES_TIER_HQ)) {
+    /* The facts of a merge (R29.17) serve only the chapter itself. */
+    if ((both.tiers & TIERS_HQ) && row.type != RECORD_ARRIVAL && row.type != RECORD_DEPARTURE &&
+        !BUG(CUSTODY_LOSES_TIER_HQ)) {
         memcpy(hq, both.value[TIER_HQ].data, both.value[TIER_HQ].size);
         row.value[TIER_HQ] = slice_of(hq, both.value[TIER_HQ].size);
     }

@@ -169,25 +169,50 @@ static enum status extend(struct store_txn *txn, const struct note *wanted)
     return status == NOT_FOUND ? add(txn, wanted, wanted->first - 1) : status;
 }
 
+/* Make a note for each of those records that a layer of this version may have values of. */
+static enum status note_merged(struct node *node, const uint8_t member[ID_SIZE],
+                               const struct merged_records *merged, uint64_t version,
+                               uint64_t first)
+{
+    struct note note = { .first = first, .last = STILL_MERGED };
+    enum status status = OK;
+
+    for (size_t i = 0; i < merged->count && status == OK; i++) {
+        if (version < merges_seq(node, &merged->list[i]))
+            continue;
+        erased_record_id(RECORD_ERASURE, member, note.member);
+        erased_record_id(RECORD_ERASURE, merged->list[i].member, note.other);
+        status = extend(&node->turn->txn, &note);
+    }
+    return status;
+}
+
 enum status borrowed_note_earlier(struct node *node, const uint8_t member[ID_SIZE],
                                   const uint8_t hq_id[ID_SIZE], uint64_t version,
                                   uint64_t number)
 {
     const struct trail_stop record = trail_at("hq", hq_id);
     struct merged_records merged; /* large, so only its count is set */
-    struct note note = { .first = number, .last = STILL_MERGED };
+
+    merged.count = 0;
+    const enum status status = merges_collect(node, &record, &merged);
+
+    return status == OK ? note_merged(node, member, &merged, version, number) : status;
+}
+
+enum status borrowed_note_recovered(struct node *node, const uint8_t member[ID_SIZE],
+                                    const uint8_t hq_id[ID_SIZE])
+{
+    const struct trail_stop record = trail_at("hq", hq_id);
+    struct merged_records merged; /* large, so only its count is set */
+    uint64_t newest = 0;
     enum status status;
 
     merged.count = 0;
-    status = merges_collect(node, &record, &merged);
-    for (size_t i = 0; i < merged.count && status == OK; i++) {
-        if (version < merges_seq(node, &merged.list[i]))
-            continue;
-        erased_record_id(RECORD_ERASURE, member, note.member);
-        erased_record_id(RECORD_ERASURE, merged.list[i].member, note.other);
-        status = extend(&node->turn->txn, &note);
-    }
-    return status;
+    if ((status = merges_collect_ever(node, &record, &merged)) != OK || merged.count == 0 ||
+        (status = store_last_history(&node->turn->txn, &newest)) != OK)
+        return status;
+    return note_merged(node, member, &merged, UINT64_MAX, newest + 1);
 }
 
 bool borrowed_covers(struct store_txn *txn, const uint8_t member[ID_SIZE], uint64_t number)

@@ -25,6 +25,9 @@ enum status borrowed_follow_hq(struct node *node, const uint8_t member[ID_SIZE],
 enum status borrowed_note_earlier(struct node *node, const uint8_t member[ID_SIZE],
                                   const uint8_t hq_id[ID_SIZE], uint64_t version,
                                   uint64_t number) MUST_CHECK;
+/* Do the same for a layer that a recovery has fetched back, whose merges may be undone by now. */
+enum status borrowed_note_recovered(struct node *node, const uint8_t member[ID_SIZE],
+                                    const uint8_t hq_id[ID_SIZE]) MUST_CHECK;
 /* Check whether this entry of the member's history is from a merge that has been undone. */
 bool borrowed_covers(struct store_txn *txn, const uint8_t member[ID_SIZE], uint64_t number);
 /* Treat HQ's record as erased in the next purge, because the chapter is erasing its member. */

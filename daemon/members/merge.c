@@ -5,6 +5,7 @@
 #include "daemon/members/merge.h"
 #include "daemon/gate/gate.h"
 #include "daemon/gate/merges.h"
+#include "daemon/members/merge_facts.h"
 #include "daemon/members/merge_fields.h"
 #include "daemon/members/undo.h"
 #include "daemon/own/batch.h"
@@ -154,11 +155,16 @@ enum status merge_members(struct node *node, struct merge *merge, const uint8_t 
                           const uint8_t other[ID_SIZE], const char *who,
                           struct write_result *out_result)
 {
+    CLEANUP(mp_writer_done) struct mp_writer facts = { 0 };
     enum status status = merge_plan(node, merge, keep, other, out_result);
 
     if (status != OK || out_result->status != OK)
         return status;
-    if ((status = merges_link(node, keep, other)) == TOO_LARGE)
+    if (merge->has_facts &&
+        (status = merge_facts_write(node, keep, other, mp_writer_bytes(&merge->merged),
+                                    &facts)) != OK)
+        return turn_check(node, status);
+    if ((status = merges_link(node, keep, other, mp_writer_bytes(&facts))) == TOO_LARGE)
         return refuse(out_result, REFUSAL("chapter-full"), TOO_LARGE,
                       "this chapter has reached the size limit that HQ set, so it cannot "
                       "record the merge; ask HQ to raise the limit");
@@ -271,40 +277,56 @@ enum status merge_removal(struct store_txn *txn, const struct import *bulk,
     return history_read(stored.value, out_entry) ? OK : STORE_DAMAGED;
 }
 
-enum status merge_separate(struct node *node, const struct import *bulk, struct import *by,
-                           const char *who, struct write_result *out_result)
+static enum status refuse_expired(struct write_result *result)
 {
-    CLEANUP(merge_done) struct merge merge = { 0 };
-    struct history_entry removal;
+    return refuse(result, REFUSAL("bulk-expired"), NOT_FOUND,
+                  "the merged record has been erased or is back already");
+}
+
+enum status merge_bring_back(struct node *node, const uint8_t other[ID_SIZE],
+                             const struct mp_writer *fields, struct import *by, const char *who,
+                             struct write_result *out_result)
+{
+    CLEANUP(mp_writer_done) struct mp_writer kept = { 0 };
     uint8_t keep[ID_SIZE];
     uint8_t latest[ID_SIZE];
-    enum status status;
+    enum status status = merges_kept(node, other, keep);
 
-    mp_writer_init_heap(&merge.other, FIELDS_SIZE_MAX);
-    if ((status = merge_removal(&node->turn->txn, bulk, &removal)) == OK &&
-        (status = history_fields(removal.before, &merge.other)) == OK)
-        status = merges_kept(node, removal.id, keep);
     if (status == NOT_FOUND)
-        return refuse(out_result, REFUSAL("bulk-expired"), NOT_FOUND,
-                      "the merged record has been erased or is back already");
-    if (status != OK || (status = load(node, keep, &merge.keep, out_result)) != OK)
+        return refuse_expired(out_result);
+    if (status != OK || (status = load(node, keep, &kept, out_result)) != OK)
         return turn_check(node, status);
     /* A later merge may rely on the values that this one brought. */
     if (out_result->status != OK ||
-        (merges_latest(node, keep, latest) == OK && memcmp(latest, removal.id, ID_SIZE) != 0))
+        (merges_latest(node, keep, latest) == OK && memcmp(latest, other, ID_SIZE) != 0))
         return refuse(out_result, REFUSAL("merge-not-last"), REFUSED,
                       "the member has since been removed, transferred or merged again. Undo "
                       "that first.");
-    struct write_op op = op_on(removal.id, &merge.other);
+    struct write_op op = op_on(other, fields);
 
     op.source = FROM_UNDO;
     op.separates = true;
     op.follows_hq = strcmp(who, HISTORY_BY_HQ) == 0;
-    op.free_number = mp_map_get(mp_writer_bytes(&merge.keep), "external_id");
-    if ((status = merges_unlink(node, removal.id)) == OK &&
+    op.free_number = mp_map_get(mp_writer_bytes(&kept), "external_id");
+    if ((status = merges_unlink(node, other)) == OK &&
         (status = apply(node, by, op, who, out_result)) == OK && out_result->status != OK)
-        status = merges_link(node, keep, removal.id);
+        status = merges_link(node, keep, other, SLICE_NONE);
     return turn_check(node, status);
+}
+
+enum status merge_separate(struct node *node, const struct import *bulk, struct import *by,
+                           const char *who, struct write_result *out_result)
+{
+    CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
+    struct history_entry removal;
+    enum status status;
+
+    mp_writer_init_heap(&fields, FIELDS_SIZE_MAX);
+    if ((status = merge_removal(&node->turn->txn, bulk, &removal)) == NOT_FOUND)
+        return refuse_expired(out_result);
+    if (status != OK || (status = history_fields(removal.before, &fields)) != OK)
+        return turn_check(node, status);
+    return merge_bring_back(node, removal.id, &fields, by, who, out_result);
 }
 
 enum status merge_find(struct node *node, const uint8_t other[ID_SIZE], uint64_t after_bulk,
@@ -323,16 +345,10 @@ enum status merge_find(struct node *node, const uint8_t other[ID_SIZE], uint64_t
     return status == OK ? NOT_FOUND : status;
 }
 
-static void ignore_left(void *context, const struct undo_left *left)
-{
-    (void)context;
-    (void)left;
-}
-
 enum status merge_undo_last(struct node *node, const uint8_t keep[ID_SIZE], uint64_t after_bulk,
                             const char *who)
 {
-    CLEANUP(undo_done) struct undo undo = { .who = who, .visit = ignore_left };
+    CLEANUP(undo_done) struct undo undo = { .who = who };
     struct write_result result = { .status = OK };
     uint8_t other[ID_SIZE];
     enum status status;

@@ -16,6 +16,7 @@
 struct merge {
     struct mp_writer keep, other, merged;
     struct mp_writer edit; /* the change to the kept member */
+    bool has_facts;        /* set this to publish those of merge_facts.h */
     struct import bulk;    /* its number is 0 unless the merge was made */
 };
 
@@ -52,6 +53,10 @@ enum status merge_removal(struct store_txn *txn, const struct import *bulk,
  * undo.h then reverts the edit of the kept member. */
 enum status merge_separate(struct node *node, const struct import *bulk, struct import *by,
                            const char *who, struct write_result *out_result) MUST_CHECK;
+/* Do the same with the removed record's id and the map of its fields. */
+enum status merge_bring_back(struct node *node, const uint8_t other[ID_SIZE],
+                             const struct mp_writer *fields, struct import *by, const char *who,
+                             struct write_result *out_result) MUST_CHECK;
 /* Find the bulk change that has merged `other` away, unless it is `after_bulk` or earlier. */
 enum status merge_find(struct node *node, const uint8_t other[ID_SIZE], uint64_t after_bulk,
                        struct import *out) MUST_CHECK;

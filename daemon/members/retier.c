@@ -4,6 +4,7 @@
 #include "daemon/members/retier.h"
 #include "daemon/gate/gate.h"
 #include "daemon/members/lapse.h"
+#include "daemon/members/merge_facts.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/horizon.h"
@@ -81,12 +82,12 @@ static enum status put_anew(struct node *node, const uint8_t id[ID_SIZE])
  * had them (R13.15). */
 static enum status end_narrowing(struct node *node)
 {
-    const uint64_t seq = batch_newest_seq(node);
     enum status status;
 
     if (!node->tier_config->narrows)
         return OK;
-    if ((status = horizon_withdraw(node, seq)) == OK)
+    if ((status = merge_facts_narrow(node)) == OK &&
+        (status = horizon_withdraw(node, batch_newest_seq(node))) == OK)
         status = store_put_meta_uint(&node->turn->txn, META_TIERS_NARROW, 0);
     if (turn_check(node, status) == OK)
         node->tier_config->narrows = false;

@@ -30,8 +30,8 @@ struct undo {
     struct import undone;
     struct import by; /* the import under which the undo's changes are marked */
     const char *who;
-    uint64_t before; /* history entries below this number remain to be scanned */
-    undo_visit *visit;
+    uint64_t before;   /* history entries below this number remain to be scanned */
+    undo_visit *visit; /* may be NULL */
     void *context;
     /* NULL, or a check whether only chapters' answers have edited a member since a time */
     bool (*has_only_answers)(struct node *node, const uint8_t id[ID_SIZE], uint64_t since_s);
@@ -47,10 +47,17 @@ struct undo {
  * NOT_FOUND if none is left, or AGAIN if none was found yet and the caller should continue
  * later. */
 enum status undo_next(struct node *node, struct undo *undo) MUST_CHECK;
+/* Revert a change that the caller describes, in place of the history. */
+enum status undo_change(struct node *node, struct undo *undo, const struct import_mark *mark,
+                        const struct history_entry *change) MUST_CHECK;
 void undo_done(struct undo *undo);
 
 /* Return true if a removal at that time is recent enough to be undone. */
 bool undo_removal_is_recent(struct node *node, uint64_t time_s);
+/* Copy the entry of such a removal into `buffer`, which has HISTORY_ENTRY_SIZE_MAX bytes, and
+ * decode it.  Returns NOT_FOUND unless it has the member's newest version. */
+enum status undo_find_removal(struct node *node, const uint8_t id[ID_SIZE], uint8_t *buffer,
+                              struct history_entry *out) MUST_CHECK;
 /* Restore a removed member from the history. */
 enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                          struct write_result *out_result) MUST_CHECK;

@@ -287,5 +287,6 @@ enum status undo_merge_finish(struct node *node, const struct import *merge,
         status = take_lapse_back(node, change->id, who);
     if (status == OK && outcome.approved)
         status = repeat_approval(node, change, who);
-    return status == OK ? note_borrowed(node, merge, change->id) : status;
+    /* undo_from_facts.c has no marks, and makes its own note. */
+    return status == OK && merge->first != 0 ? note_borrowed(node, merge, change->id) : status;
 }

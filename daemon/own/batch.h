@@ -8,10 +8,9 @@
 
 #include "daemon/io/leaves.h"
 #include "daemon/own/fields.h"
+#include "daemon/records/history_entry.h"
 
 struct node;
-
-#define HISTORY_ENTRY_SIZE_MAX (TIERS_ALL * RECORD_SIZE_MAX + 1024)
 
 /* This turn's changes to this node's feed that no head covers yet. */
 struct own_batch {

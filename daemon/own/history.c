@@ -333,5 +333,5 @@ bool history_is_nameless(const struct slice values[TIERS_ALL])
 {
     const struct slice name = history_text(values, "name");
 
-    return name.size == 0 || slice_is_text(name, "(name unknown)");
+    return name.size == 0 || slice_is_text(name, NAME_UNKNOWN);
 }

@@ -7,11 +7,11 @@
 #ifndef CHAPTERD_OWN_HISTORY_H
 #define CHAPTERD_OWN_HISTORY_H
 
+#include "daemon/records/history_entry.h"
 #include "proto/members/layers.h"
 #include "proto/record.h"
 
 #define HISTORY_BY_TRANSFER "transfer" /* the author of changes made by a transfer */
-#define HISTORY_BY_RECOVERY "recovery"
 #define HISTORY_BY_HQ "headquarters" /* the same for a linked member who follows HQ's record */
 #define HISTORY_BY_ANSWER "chapters" /* the same for the answers in HQ's record */
 #define HISTORY_OP_MARK "import" /* an entry that marks the one before it (members/imports.h) */
@@ -27,17 +27,7 @@ unsigned history_undo_days(const struct node *node);
 /* Check whether entries after this number have already expired, as with history_days = 0. */
 bool history_has_gap_after(struct store_txn *txn, uint64_t number);
 
-/* Stored as [who, op, id, seq, previous value of each tier].  The slices point into the
- * entry. */
-struct history_entry {
-    struct slice who;
-    struct slice op;
-    uint8_t id[ID_SIZE];
-    uint64_t seq;
-    struct slice before[TIERS_ALL]; /* size 0 if the tier had no value */
-};
-
-/* Decode an entry.  Returns false if it is malformed. */
+/* Decode an entry, into which the slices then point.  Returns false if it is malformed. */
 bool history_read(struct slice bytes, struct history_entry *out);
 /* Decode all but `before`, which is much faster. */
 bool history_read_head(struct slice bytes, struct history_entry *out);
@@ -58,7 +48,8 @@ struct slice history_text(const struct slice values[TIERS_ALL], const char *name
 int32_t history_date(const struct slice values[TIERS_ALL], const char *name, int32_t otherwise);
 /* Return the end of the membership: a date, LIFE_WORD or nothing. */
 struct slice history_end(const struct slice values[TIERS_ALL]);
-/* Check whether a member has no name, or is named "(name unknown)" (R25.9). */
+#define NAME_UNKNOWN "(name unknown)" /* R25.9 */
+/* Check whether a member has no name, or only that one. */
 bool history_is_nameless(const struct slice values[TIERS_ALL]);
 /* Write all fields, except those that the daemon sets, as one map suitable for
  * gate_apply(). */

@@ -342,24 +342,13 @@ bool write_is_over_quota(struct node *node, bool new_member, struct write_usage 
 static enum status append_history(struct node *node, const uint8_t id[ID_SIZE], const char *op,
                                   const char *who, uint64_t seq)
 {
-    const struct write_scratch *scratch = &node->batch->scratch;
-    struct mp_writer writer;
+    struct history_entry entry = { .who = slice_of_text(who),
+                                   .op = slice_of_text(op),
+                                   .seq = seq };
 
-    mp_writer_init(&writer, node->batch->history, sizeof node->batch->history);
-    mp_write_array(&writer, 7);
-    mp_write_text(&writer, who);
-    mp_write_text(&writer, op);
-    mp_write_bin(&writer, id, ID_SIZE);
-    mp_write_uint(&writer, seq);
-    for (int tier = 0; tier < TIERS_ALL; tier++)
-        if (scratch->old[tier].size != 0)
-            mp_write_raw(&writer, scratch->old[tier]);
-        else
-            mp_write_nil(&writer);
-    if (writer.status != OK)
-        return writer.status;
-    return store_append_history(&node->turn->txn, expiry_stamp_s(node),
-                                mp_writer_bytes(&writer));
+    memcpy(entry.id, id, ID_SIZE);
+    memcpy(entry.before, node->batch->scratch.old, sizeof entry.before);
+    return history_entry_append(node, &entry);
 }
 
 struct write_op write_op_put(enum write_source source, const uint8_t id[ID_SIZE],

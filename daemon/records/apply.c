@@ -6,8 +6,8 @@
 #include "daemon/core/validate.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
-#include "daemon/records/gone.h"
 #include "daemon/records/horizon_age.h"
+#include "daemon/records/missed_removal.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/presumption.h"
 #include "daemon/records/reminders.h"
@@ -325,7 +325,7 @@ static enum status follow_removal(struct node *node, const struct node_feed *fee
         whole = whole && !value_is_removal(row.value[tier]);
     }
     if (whole && old.tiers != 0)
-        status = gone_note_row(node, &old);
+        status = missed_removal_note(node, &old);
     return status == OK && (news & TIERS_FEDERATION) ? store_delete_private(txn, old.id)
                                                      : status;
 }

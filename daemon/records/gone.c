@@ -62,17 +62,6 @@ enum status gone_note(struct node *node, const uint8_t id[ID_SIZE],
     return status != OK || had_key ? status : erased_store_key(node);
 }
 
-enum status gone_note_row(struct node *node, const struct change *row)
-{
-    struct slice values[TIERS_ALL];
-    enum status status;
-
-    if (row->type != RECORD_MEMBER)
-        return OK;
-    status = store_get_values(&node->turn->txn, row, values);
-    return status == OK ? gone_note(node, row->id, values, false) : status;
-}
-
 bool gone_any(struct node *node)
 {
     char name[META_NAME_SIZE];

@@ -21,8 +21,6 @@ struct gone_note {
 /* Write a note about one version of a member.  The values may point into the store. */
 enum status gone_note(struct node *node, const uint8_t id[ID_SIZE],
                       const struct slice values[TIERS_ALL], bool released) MUST_CHECK;
-/* Write a note about a member of a restored copy, before the recovery deletes the fields. */
-enum status gone_note_row(struct node *node, const struct change *row) MUST_CHECK;
 /* Delete the note about that version. */
 enum status gone_forget(struct node *node, const uint8_t id[ID_SIZE],
                         const struct slice values[TIERS_ALL]) MUST_CHECK;

@@ -17,7 +17,7 @@
 #include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
-#include "daemon/records/gone.h"
+#include "daemon/records/missed_removal.h"
 #include "daemon/records/presumption.h"
 #include "daemon/records/restored.h"
 #include "daemon/records/retained.h"
@@ -133,7 +133,7 @@ static enum status note_gone(struct node *node, const struct change *row)
     const enum status status =
         typed_records_read(node, node->feeds->own, row->type, row->id, &held);
 
-    return status == NOT_FOUND ? gone_note_row(node, row) : status;
+    return status == NOT_FOUND ? missed_removal_note(node, row) : status;
 }
 
 /* Delete the tier chapter fields of a member who has since been removed or erased. */

@@ -78,6 +78,17 @@ static enum status find_hq(struct rejoin *rejoin, const struct change *federatio
     return status == NOT_FOUND ? OK : status;
 }
 
+/* An arrival or a departure may tell of a merge whose notes the copy lacks (R29.17). */
+static enum status note_trail(struct store_txn *txn, uint64_t seq)
+{
+    uint64_t first = 0;
+    const enum status status = store_get_meta_uint(txn, META_MERGES_MISSED, &first);
+
+    return status == OK && (first == 0 || seq < first)
+               ? store_put_meta_uint(txn, META_MERGES_MISSED, seq)
+               : status;
+}
+
 /* Rebuild the local notes about a record that has changed since the copy.  A member who is new
  * here may have been entered by hand, so no list may lapse or remove them before it has had
  * them. */
@@ -87,6 +98,9 @@ static enum status note_missed(struct node *node, const struct change *change)
     const enum status status = lapse_recover(node, change);
     struct slice local;
 
+    if (status == OK && !node->self->is_hq &&
+        (change->type == RECORD_ARRIVAL || change->type == RECORD_DEPARTURE))
+        return note_trail(txn, change->seq);
     if (status != OK || change->type != RECORD_MEMBER ||
         value_is_removal(change->value[TIER_FEDERATION]) ||
         origin_get(txn, change->id) != ORIGIN_UNNOTED ||

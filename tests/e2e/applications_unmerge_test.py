@@ -7,8 +7,8 @@ import time
 
 from applying import becomes, linked, members, sign_up
 from federation import Federation, check, main
-from unmerging import (ANSWERS, answer, answered_pairs, has_links, has_rows, merge, rows, settle,
-                       undo)
+from unmerging import (ANSWERS, answer, answered_pairs, answered_triples, has_links, has_rows,
+                       merge, merge_triples, rows, settle, undo)
 
 
 def test_every_pair_of_answers():
@@ -42,6 +42,20 @@ def test_every_pair_of_answers():
         check(states == {"undone"}, states)
         f.agree()
         f.verify_all()
+
+
+def test_two_undos_arrive_together():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        steps = answered_triples(hq, fr)
+        before = rows(fr)
+        merge_triples(hq, fr, steps)
+        f.agree()
+        fr.stop()
+        for pair in steps[1] + steps[0]:
+            undo(hq, *pair)
+        fr.start()
+        has_rows(fr, before)
 
 
 def test_changes_during_the_merge():
@@ -430,4 +444,5 @@ if __name__ == "__main__":
          test_a_decline_outlasts_the_other_persons_application,
          test_a_former_member_gets_their_name_back,
          test_the_kept_record_never_had_a_member, test_the_kept_record_never_applied,
-         test_the_chapter_has_entered_the_kept_person, test_a_member_is_removed_and_restored)
+         test_the_chapter_has_entered_the_kept_person, test_a_member_is_removed_and_restored,
+         test_two_undos_arrive_together)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """Helpers for tests in which HQ merges two people by mistake, and undoes that."""
 
+import itertools
 import time
 
 from applying import linked, members, sign_up
@@ -50,6 +51,29 @@ def answered_pairs(hq, fr, cases):
         answer(fr, keep, kept_status, "tags=board")
         answer(fr, other, other_status, "phone=5550100", "mail=no", "expires=2099-12-31")
     return pairs
+
+
+def answered_triples(hq, fr):
+    """Return two rounds of merges: two people into the first, or each into the next."""
+    orders = [*itertools.permutations(ANSWERS[:3])]
+    # The order of the members' random ids matters, so the hardest case is repeated.
+    cases = orders * 2 + [("left", "pending", "active")] * 10
+    triples = [[sign_up(hq, f"Person {n} {x}", "fr") for x in "abc"] for n in range(len(cases))]
+    steps = [], []
+    for number, (people, answers) in enumerate(zip(triples, cases)):
+        for year, (person, status) in enumerate(zip(people, answers), 2090):
+            answer(fr, person, status, f"expires={year}-12-31", f"phone=555{year}")
+        one, two, three = people
+        steps[0].append((one, two))
+        steps[1].append((one, three) if number < len(orders) else (three, one))
+    return steps
+
+
+def merge_triples(hq, fr, steps):
+    for pairs in steps:
+        for pair in pairs:
+            merge(hq, *pair)
+        has_links(fr, [record["id"] for record in members(hq)])
 
 
 def settle(hq, chapter):

@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* lost_merges.c - Find the published notes of the members whom a recovery has fetched back or
+ * merged away. */
+#include "daemon/applications/lost_merges.h"
+#include "daemon/applications/relinks.h"
+#include "daemon/gate/merges.h"
+#include "daemon/members/borrowed.h"
+#include "daemon/records/rows.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/members/application.h"
+
+#include <string.h>
+
+/* A member, and what is known about the time when they were linked to a record at HQ. */
+struct linked {
+    const uint8_t *id;
+    const uint8_t *hq_id;
+    bool is_merged_away;
+    struct slice standing; /* empty unless the chapter has merged the member */
+};
+
+/* Make the note of the move to that record, and those of the moves before it. */
+static enum status recover_notes(struct node *node, struct linked member)
+{
+    uint8_t hq_id[ID_SIZE];
+    struct relink note;
+    enum status status = OK;
+
+    memcpy(hq_id, member.hq_id, ID_SIZE);
+    for (int i = 0; i < MERGES_MAX && status == OK; i++) {
+        if ((status = relinks_read_published(node, member.id, hq_id, &note)) != OK)
+            break;
+        note.has_kept_layer = !member.is_merged_away;
+        if (i == 0 && member.standing.size != 0) {
+            note.standing_size = member.standing.size;
+            memcpy(note.standing, member.standing.data, member.standing.size);
+        }
+        memcpy(hq_id, note.former, ID_SIZE);
+        status = relinks_note_recovered(node, &note);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status recover_merge(struct node *node, const struct change *departure)
+{
+    struct merge_facts facts;
+    struct trail_stop later;
+    uint8_t other[ID_SIZE];
+    enum status status;
+
+    if (!trail_read_departure(departure, other, &later))
+        return OK;
+    if ((status = merge_facts_read(node, other, &facts)) != OK)
+        return status == NOT_FOUND ? OK : status;
+    status = recover_notes(node, (struct linked){ facts.keep, facts.hq_id, false, facts.kept });
+    if (status == OK)
+        status = recover_notes(node, (struct linked){ other, facts.hq_id, true, facts.other });
+    return status;
+}
+
+static enum status recover_member(struct node *node, const struct change *member)
+{
+    uint8_t hq_id[ID_SIZE];
+    enum status status;
+
+    if (!(member->tiers & TIERS_HQ) ||
+        !uuid_parse(mp_map_text(member->value[TIER_HQ], HQ_ID_FIELD), hq_id))
+        return OK;
+    if ((status = recover_notes(node, (struct linked){ .id = member->id, .hq_id = hq_id })) !=
+        OK)
+        return status;
+    return borrowed_note_recovered(node, member->id, hq_id);
+}
+
+/* The rows come in order, so a note gets the standing from the first merge after it. */
+enum status lost_merges_recover(struct node *node)
+{
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    CLEANUP(rows_close) struct rows *rows = NULL;
+    struct change row;
+    uint64_t first = 0;
+    enum status status;
+
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    status = store_get_meta_uint(&node->turn->txn, META_MERGES_MISSED, &first);
+    if (status != OK || first == 0)
+        return status;
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    if ((rows = rows_open(node, generation, TIERS_BOTH, first - 1)) == NULL)
+        return NO_MEMORY;
+    while (status == OK && rows_next(rows, &row))
+        if (row.type == RECORD_DEPARTURE)
+            status = recover_merge(node, &row);
+        else if (row.type == RECORD_MEMBER)
+            status = recover_member(node, &row);
+    if (status == OK)
+        status = rows_status(rows);
+    return status == OK ? store_delete_meta(&node->turn->txn, META_MERGES_MISSED) : status;
+}

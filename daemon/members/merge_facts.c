@@ -1,0 +1,276 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* merge_facts.c - Encode and decode the facts of a merge. */
+#include "daemon/members/merge_facts.h"
+#include "daemon/gate/merges.h"
+#include "daemon/own/history.h"
+#include "daemon/own/tiers.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/state.h"
+#include "proto/base/mp_fields.h"
+#include "proto/members/application.h"
+#include "proto/members/classes.h"
+#include "proto/members/life.h"
+#include "proto/members/person.h"
+
+#include <string.h>
+
+#define STANDING_TEXT_MAX 64
+
+/* The fields in which a merge can replace a value, and not only fill a blank. */
+static const char *const standing_fields[] = { ANSWERED_FIELD, LIFE_FIELD,    LINK_STATE_FIELD,
+                                               "expires",      HQ_LINK_FIELD, "joined",
+                                               "kind",         "mail",        CLASS_FIELD,
+                                               "status" };
+
+static bool is_standing_field(struct slice name)
+{
+    for (size_t i = 0; i < COUNT_OF(standing_fields); i++)
+        if (slice_is_text(name, standing_fields[i]))
+            return true;
+    return false;
+}
+
+/* Free text in one of those fields is a detail. */
+static bool is_standing(struct slice name, struct slice text)
+{
+    return is_standing_field(name) && text.size <= STANDING_TEXT_MAX &&
+           (!slice_is_text(name, "mail") || text.size == 0 || mail_is_refused(text));
+}
+
+/* --- writing ------------------------------------------------------------------------------ */
+
+/* A member, and those of the chapter's values that HQ has. */
+struct shared {
+    struct slice values[TIERS_ALL];
+    struct layers layers;
+};
+
+static bool read_shared(struct node *node, const uint8_t id[ID_SIZE], struct shared *out)
+{
+    struct layers whole;
+
+    if (!typed_records_get_member(node, id, out->values))
+        return false;
+    layers_read(out->values, &whole);
+    layers_read((struct slice[TIERS_ALL]){ out->values[TIER_FEDERATION], out->values[TIER_HQ] },
+                &out->layers);
+    /* If the chapter's value is private, the shared tiers alone make HQ's look like it. */
+    for (size_t i = 0; i < out->layers.count; i++) {
+        struct layer_field *field = &out->layers.fields[i];
+
+        if (!slice_equal(field->own, layers_at(&whole, field->name)->own))
+            field->own = SLICE_NONE;
+    }
+    return true;
+}
+
+static void write_standing(const struct layers *shared, struct mp_writer *writer)
+{
+    const size_t map = mp_map_begin(writer);
+
+    for (size_t i = 0; i < COUNT_OF(standing_fields); i++) {
+        const struct layer_field field = layers_get(shared, standing_fields[i]);
+
+        if (field.own.size != 0 && is_standing(field.name, field.own)) {
+            mp_write_str(writer, field.name);
+            mp_write_str(writer, field.own);
+        }
+    }
+    mp_map_end(writer, map);
+}
+
+/* Return what the facts say about a change to the kept member, which may be nothing. */
+static struct slice shared_change(struct shared *keep, struct shared *other, struct slice name,
+                                  struct slice raw)
+{
+    struct mp_reader reader;
+
+    if (layers_is_link(name) && !slice_is_text(name, ANSWERED_FIELD))
+        return SLICE_NONE;
+    if (value_is_removal(raw))
+        return is_standing_field(name) && layers_at(&keep->layers, name)->own.size != 0
+                   ? raw
+                   : SLICE_NONE;
+    mp_reader_init(&reader, raw);
+    const struct slice text = mp_read_str(&reader, RECORD_SIZE_MAX);
+
+    if (!slice_is_text(name, "status") &&
+        (text.size == 0 || !slice_equal(text, layers_at(&other->layers, name)->own)))
+        return SLICE_NONE;
+    return is_standing(name, text) ? raw : slice_of_text(MERGE_FACTS_DETAIL);
+}
+
+static void write_edit(struct shared *keep, struct shared *other, struct slice edit,
+                       struct mp_writer *writer)
+{
+    struct mp_fields field = mp_fields_of_validated(edit, SIZE_MAX, SIZE_MAX);
+    const size_t map = mp_map_begin(writer);
+
+    while (mp_fields_next(&field)) {
+        const struct slice raw = shared_change(keep, other, field.name, field.raw);
+
+        if (raw.size != 0) {
+            mp_write_str(writer, field.name);
+            mp_write_raw(writer, raw);
+        }
+    }
+    mp_map_end(writer, map);
+}
+
+enum status merge_facts_write(struct node *node, const uint8_t keep[ID_SIZE],
+                              const uint8_t other[ID_SIZE], struct slice merged,
+                              struct mp_writer *writer)
+{
+    CLEANUP(mp_writer_done) struct mp_writer edit = { 0 };
+    struct shared of_keep;
+    struct shared of_other;
+    uint8_t hq_id[ID_SIZE];
+    uint8_t record[ID_SIZE];
+
+    if (!read_shared(node, keep, &of_keep) || !read_shared(node, other, &of_other) ||
+        !uuid_parse(history_text(of_keep.values, HQ_ID_FIELD), hq_id) ||
+        !slice_equal(history_text(of_keep.values, HQ_ID_FIELD),
+                     history_text(of_other.values, HQ_ID_FIELD)))
+        return OK;
+    mp_writer_init_heap(&edit, 2 * LAYERS_SIZE_MAX);
+    history_write_edit(of_keep.values, (struct slice[TIERS_ALL]){ merged }, &edit);
+    if (edit.status != OK)
+        return edit.status;
+    /* The id must not outlast HQ's erasure of the person. */
+    erased_record_id(RECORD_ERASURE, hq_id, record);
+    mp_writer_init_heap(writer, RECORD_SIZE_MAX);
+
+    const size_t map = mp_map_begin(writer);
+    mp_write_text(writer, "edit");
+    write_edit(&of_keep, &of_other, mp_writer_bytes(&edit), writer);
+    mp_write_text(writer, "kept");
+    write_standing(&of_keep.layers, writer);
+    mp_write_text(writer, "other");
+    write_standing(&of_other.layers, writer);
+    mp_write_text(writer, "record");
+    mp_write_bin(writer, record, ID_SIZE);
+    mp_map_end(writer, map);
+    return writer->status;
+}
+
+/* --- reading ------------------------------------------------------------------------------ */
+
+enum status merge_facts_read(struct node *node, const uint8_t other[ID_SIZE],
+                             struct merge_facts *out)
+{
+    struct slice values[TIERS_ALL];
+    struct change departure;
+    uint8_t id[ID_SIZE];
+    uint8_t record[ID_SIZE];
+    uint8_t hq_id[ID_SIZE];
+    enum status status;
+
+    erased_record_id(RECORD_DEPARTURE, other, id);
+    if (!typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, id, &departure) ||
+        !mp_map_get_bin(departure.value[TIER_HQ], "record", record, ID_SIZE))
+        return NOT_FOUND;
+    const struct slice facts = slice_of(out->bytes, departure.value[TIER_HQ].size);
+
+    memcpy(out->bytes, departure.value[TIER_HQ].data, facts.size);
+    out->seq = departure.seq;
+    out->edit = mp_map_get(facts, "edit");
+    out->kept = mp_map_get(facts, "kept");
+    out->other = mp_map_get(facts, "other");
+    if (out->kept.size > STANDING_SIZE_MAX || out->other.size > STANDING_SIZE_MAX)
+        return NOT_FOUND;
+    memcpy(id, other, ID_SIZE);
+    if ((status = merges_kept(node, other, out->keep)) != OK ||
+        (status = merges_resolve(node, id)) != OK)
+        return status;
+    /* The link may have followed further merges since. */
+    if (!typed_records_get_member(node, id, values) ||
+        !uuid_parse(history_text(values, HQ_ID_FIELD), hq_id))
+        return NOT_FOUND;
+    return merges_find_at_hq(node, hq_id, record, out->hq_id);
+}
+
+void merge_facts_apply(struct slice standing, const struct slice values[TIERS_ALL],
+                       struct layers *out)
+{
+    struct layers private;
+
+    layers_read(values, out);
+    layers_read((struct slice[TIERS_ALL]){ [TIER_CHAPTER] = values[TIER_CHAPTER] }, &private);
+    for (size_t i = 0; i < COUNT_OF(standing_fields); i++) {
+        struct layer_field *field = layers_edit(out, standing_fields[i]);
+        const struct slice text = mp_map_text(standing, standing_fields[i]);
+
+        if (text.size != 0)
+            field->own = text;
+        else if (is_standing(field->name, field->own))
+            field->own = layers_get(&private, standing_fields[i]).own;
+    }
+    layers_show_own(out);
+}
+
+void merge_facts_hide_person(struct layers *layers)
+{
+    for (size_t i = 0; i < layers->count; i++)
+        if (!is_standing(layers->fields[i].name, layers->fields[i].hq))
+            layers->fields[i].hq = SLICE_NONE;
+    layers_edit(layers, "name")->hq = slice_of_text(NAME_UNKNOWN);
+}
+
+/* --- narrowing ---------------------------------------------------------------------------- */
+
+/* Only a shared class gets into the facts, and its tier cannot change. */
+static void copy_shared(const struct node *node, struct slice fields, struct mp_writer *writer)
+{
+    struct mp_fields field = mp_fields_of(fields, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+    const size_t map = mp_map_begin(writer);
+
+    while (mp_fields_next(&field))
+        if (layers_is_link(field.name) || slice_is_text(field.raw, MERGE_FACTS_DETAIL) ||
+            !tiers_may_choose(node->tier_config, field.name) ||
+            tiers_of_value(node->tier_config, field.name, field.raw, false) != TIER_CHAPTER) {
+            mp_write_str(writer, field.name);
+            mp_write_raw(writer, field.raw);
+        }
+    mp_map_end(writer, map);
+}
+
+static enum status narrow(struct node *node, const struct change *departure)
+{
+    const struct slice facts = departure->value[TIER_HQ];
+    const struct slice trail = departure->value[TIER_FEDERATION];
+    struct mp_fields part = mp_fields_of(facts, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+    uint8_t values[TIERS_PUBLISHED][RECORD_SIZE_MAX];
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, values[TIER_HQ], RECORD_SIZE_MAX);
+    const size_t map = mp_map_begin(&writer);
+    while (mp_fields_next(&part)) {
+        mp_write_str(&writer, part.name);
+        if (slice_is_text(part.name, "edit") || slice_is_text(part.name, "kept") ||
+            slice_is_text(part.name, "other"))
+            copy_shared(node, part.raw, &writer);
+        else
+            mp_write_raw(&writer, part.raw);
+    }
+    mp_map_end(&writer, map);
+    if (writer.status != OK || writer.size >= facts.size)
+        return writer.status;
+    memcpy(values[TIER_FEDERATION], trail.data, trail.size);
+    return typed_records_put(node, RECORD_DEPARTURE, departure->id,
+                             slice_of(values[TIER_FEDERATION], trail.size),
+                             mp_writer_bytes(&writer));
+}
+
+enum status merge_facts_narrow(struct node *node)
+{
+    struct typed_records departures =
+        typed_records_of(node, node->feeds->own, RECORD_DEPARTURE);
+    struct change departure;
+    enum status status = OK;
+
+    while (status == OK && typed_records_next(&departures, &departure))
+        status = narrow(node, &departure);
+    return status;
+}
