@@ -268,6 +268,13 @@ static enum status forget_application(struct node *node, const struct relink *no
                        { HQ_VERSION_FIELD, "" });
 }
 
+/* The entry that followed the merge has the member's own values, unless a restore has lost it. */
+static enum status note_borrowed(struct node *node, const struct relink *note)
+{
+    return borrowed_note(node, note->member, note->kept,
+                         note->history + (note->is_recovered ? 1 : 2));
+}
+
 /* What has become of a note. */
 enum outcome { NOTE_HOLDS, NOTE_DEFERRED, NOTE_SEPARATED, NOTE_WAITS, NOTE_DONE };
 
@@ -297,12 +304,8 @@ static enum status revert(struct node *node, const uint8_t id[ID_SIZE],
         node->linked->ask_again = true;
         return borrowed_note(node, id, note->former, 1);
     }
-    /* The entry that followed the merge has the member's own values, but a recovery has lost
-     * it. */
-    const uint64_t first_borrowed = note->history + (note->is_recovered ? 1 : 2);
-
     if ((status = relink(node, id, note, row.state)) != OK ||
-        (status = borrowed_note(node, id, note->kept, first_borrowed)) != OK)
+        (status = note_borrowed(node, note)) != OK)
         return status;
     return forget_application(node, note);
 }
@@ -336,10 +339,11 @@ static enum status follow_note(struct node *node, const uint8_t id[ID_SIZE],
     }
     if (!is_undone(node, note))
         return OK;
-    /* The former record's applicant can get the id of a removed member. */
+    /* A recovery has fetched the undo back, or the former record's applicant has got the id of
+     * a removed member. */
     if (memcmp(present, id, ID_SIZE) == 0 && memcmp(row.hq_id, note->former, ID_SIZE) == 0) {
         *out = NOTE_DONE;
-        return OK;
+        return note_borrowed(node, note);
     }
     if (is_behind_later_move(node, note, present)) {
         *out = NOTE_DEFERRED;

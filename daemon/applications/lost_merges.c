@@ -2,9 +2,11 @@
 /* lost_merges.c - Find the published notes of the members whom a recovery has fetched back or
  * merged away. */
 #include "daemon/applications/lost_merges.h"
+#include "daemon/applications/link_write.h"
 #include "daemon/applications/relinks.h"
 #include "daemon/gate/merges.h"
 #include "daemon/members/borrowed.h"
+#include "daemon/members/merge.h"
 #include "daemon/records/rows.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
@@ -74,6 +76,30 @@ static enum status recover_member(struct node *node, const struct change *member
     return borrowed_note_recovered(node, member->id, hq_id);
 }
 
+/* If the backup has a merge whose member is back, the chapter has followed HQ's undo since.  But
+ * the private fields are as the merge left them. */
+static enum status finish_lost_undos(struct node *node)
+{
+    struct import bulk = { .number = UINT64_MAX };
+    struct history_entry removal;
+    enum status status;
+
+    while ((status = imports_bulk_before(node, bulk.number, &bulk)) == OK) {
+        if (bulk.action != BULK_MERGE || bulk.undone_from != 0 ||
+            strcmp(bulk.who, HISTORY_BY_HQ) != 0 ||
+            merge_removal(&node->turn->txn, &bulk, &removal) != OK)
+            continue;
+        const struct trail_stop other = trail_here(node, removal.id);
+        bool is_back = false;
+
+        if ((status = trail_is_member(node, &other, &is_back)) == OK && is_back)
+            status = link_may_write(node) ? merge_undo_private(node, &bulk) : REFUSED;
+        if (status != OK)
+            return status;
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
 /* The rows come in order, so a note gets the standing from the first merge after it. */
 enum status lost_merges_recover(struct node *node)
 {
@@ -90,6 +116,8 @@ enum status lost_merges_recover(struct node *node)
         return status;
     if (turn_write(node) == NULL)
         return node->turn->error;
+    if ((status = finish_lost_undos(node)) != OK)
+        return status;
     if ((rows = rows_open(node, generation, TIERS_BOTH, first - 1)) == NULL)
         return NO_MEMORY;
     while (status == OK && rows_next(rows, &row))

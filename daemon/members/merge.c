@@ -345,6 +345,21 @@ enum status merge_find(struct node *node, const uint8_t other[ID_SIZE], uint64_t
     return status == OK ? NOT_FOUND : status;
 }
 
+static enum status finish_undo(struct node *node, struct undo *undo)
+{
+    enum status status;
+
+    undo->before = undo->undone.last + 1;
+    do
+        status = undo_next(node, undo);
+    while (status == OK || status == AGAIN);
+    undo->undone.undone_by = undo->by.number;
+    undo->undone.undone_from = BULK_UNDONE;
+    if (status == NOT_FOUND && (status = imports_put(node, &undo->by)) == OK)
+        status = imports_put(node, &undo->undone);
+    return status;
+}
+
 enum status merge_undo_last(struct node *node, const uint8_t keep[ID_SIZE], uint64_t after_bulk,
                             const char *who)
 {
@@ -363,13 +378,15 @@ enum status merge_undo_last(struct node *node, const uint8_t keep[ID_SIZE], uint
         return status;
     if (result.status != OK)
         return NOT_FOUND;
-    undo.before = undo.undone.last + 1;
-    do
-        status = undo_next(node, &undo);
-    while (status == OK || status == AGAIN);
-    undo.undone.undone_by = undo.by.number;
-    undo.undone.undone_from = BULK_UNDONE;
-    if (status == NOT_FOUND && (status = imports_put(node, &undo.by)) == OK)
-        status = imports_put(node, &undo.undone);
-    return status;
+    return finish_undo(node, &undo);
+}
+
+enum status merge_undo_private(struct node *node, const struct import *bulk)
+{
+    CLEANUP(undo_done)
+    struct undo undo = { .undone = *bulk, .who = bulk->who, .only_private = true };
+    const enum status status =
+        imports_begin_bulk(node, undo.who, BULK_UNDO, SLICE_NONE, &undo.by);
+
+    return status == OK ? finish_undo(node, &undo) : status;
 }

@@ -30,6 +30,7 @@ struct undo {
     struct import undone;
     struct import by; /* the import under which the undo's changes are marked */
     const char *who;
+    bool only_private; /* a recovery has fetched back the undo of the shared fields */
     uint64_t before;   /* history entries below this number remain to be scanned */
     undo_visit *visit; /* may be NULL */
     void *context;

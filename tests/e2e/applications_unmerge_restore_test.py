@@ -129,6 +129,25 @@ def test_changes_during_the_merge():
         hq_has_answers(f, fr, pairs)
 
 
+def test_a_backup_from_the_time_of_the_merge():
+    """The restore loses the undo, which no peer has for the private fields."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        pairs = answered_pairs(hq, fr, CASES)
+        expected = rows(fr)
+        merge_all(hq, fr, pairs)
+        back_up(f, fr)
+        undo_all(hq, pairs)
+        has_rows(fr, expected)
+        # The merge had given this member the same date.
+        expected[answer(fr, pairs[5][0], "active", "expires=2099-12-31")]["expires"] = "2099-12-31"
+        lose_disk(f, fr)
+        recover(f, fr)
+        has_rows(fr, expected)
+        hq.ctl("members", "erase", pairs[1][0], check=False)
+        wait_until(lambda: not f.files_contain("fr", "kept1@"), MENDED, "Kept1 is erased")
+
+
 def test_three_people():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr")
@@ -246,6 +265,7 @@ def test_hq_gets_no_private_date():
 
 if __name__ == "__main__":
     main(test_every_pair_of_answers, test_a_backup_older_than_the_members,
-         test_answers_after_the_backup, test_changes_during_the_merge, test_three_people,
+         test_answers_after_the_backup, test_changes_during_the_merge,
+         test_a_backup_from_the_time_of_the_merge, test_three_people,
          test_only_one_person_at_the_chapter, test_the_kept_person_never_had_a_member,
          test_a_recovery_that_replaces_all_rows, test_erasures, test_hq_gets_no_private_date)
