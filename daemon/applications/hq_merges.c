@@ -148,7 +148,7 @@ static bool rebuild_former(struct node *node, const struct relink *note,
     if (!typed_records_get_member(node, note->member, values))
         return false;
     if (note->standing_size != 0)
-        merge_facts_apply(slice_of(note->standing, note->standing_size), values, &layers);
+        merge_facts_apply(node, slice_of(note->standing, note->standing_size), values, &layers);
     else
         layers_read(values, &layers);
     layers_edit(&layers, "status")->own = slice_of_text(member_status_name(note->answer));
@@ -268,7 +268,7 @@ static enum status forget_application(struct node *node, const struct relink *no
                        { HQ_VERSION_FIELD, "" });
 }
 
-/* The entry that followed the merge has the member's own values, unless a restore has lost it. */
+/* The entry that followed the merge has the member's own values, but a restore loses it. */
 static enum status note_borrowed(struct node *node, const struct relink *note)
 {
     return borrowed_note(node, note->member, note->kept,
@@ -310,8 +310,8 @@ static enum status revert(struct node *node, const uint8_t id[ID_SIZE],
     return forget_application(node, note);
 }
 
-/* The member who has absorbed this one may have followed a later merge, which HQ has undone too.
- * That must be reverted first, or the separation would look like an edit to hand over. */
+/* The member who has absorbed this one may have followed a later merge, which HQ has also
+ * undone.  That comes first, or the separation would look like an edit to hand over. */
 static bool is_behind_later_move(struct node *node, const struct relink *note,
                                  const uint8_t present[ID_SIZE])
 {

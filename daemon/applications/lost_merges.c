@@ -76,8 +76,8 @@ static enum status recover_member(struct node *node, const struct change *member
     return borrowed_note_recovered(node, member->id, hq_id);
 }
 
-/* If the backup has a merge whose member is back, the chapter has followed HQ's undo since.  But
- * the private fields are as the merge left them. */
+/* If the backup has a merge whose member is back, the chapter has followed HQ's undo since.
+ * But the private fields are as the merge left them. */
 static enum status finish_lost_undos(struct node *node)
 {
     struct import bulk = { .number = UINT64_MAX };

@@ -127,7 +127,7 @@ static enum status put_now(struct store_txn *txn, struct relink *note)
 
 /* --- the copies in the feed --------------------------------------------------------------- */
 
-/* A copy is an arrival that is empty in tier federation, and so means nothing to other nodes. */
+/* A copy is an arrival that is empty in tier federation, so other nodes ignore it. */
 static void copy_id_of(const uint8_t id[ID_SIZE], const uint8_t kept[ID_SIZE],
                        uint8_t out[ID_SIZE])
 {

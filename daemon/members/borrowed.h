@@ -25,7 +25,7 @@ enum status borrowed_follow_hq(struct node *node, const uint8_t member[ID_SIZE],
 enum status borrowed_note_earlier(struct node *node, const uint8_t member[ID_SIZE],
                                   const uint8_t hq_id[ID_SIZE], uint64_t version,
                                   uint64_t number) MUST_CHECK;
-/* Do the same for a layer that a recovery has fetched back, whose merges may be undone by now. */
+/* Do the same for a layer that a recovery has fetched back, whose merges may be undone. */
 enum status borrowed_note_recovered(struct node *node, const uint8_t member[ID_SIZE],
                                     const uint8_t hq_id[ID_SIZE]) MUST_CHECK;
 /* Check whether this entry of the member's history is from a merge that has been undone. */

@@ -64,7 +64,7 @@ enum status merge_find(struct node *node, const uint8_t other[ID_SIZE], uint64_t
  * that were edited since stay.  Returns NOT_FOUND if there is no such merge to undo. */
 enum status merge_undo_last(struct node *node, const uint8_t keep[ID_SIZE], uint64_t after_bulk,
                             const char *who) MUST_CHECK;
-/* Undo a merge in the private fields, after a recovery has fetched back the rest of its undo. */
+/* Undo a merge in the private fields, after a recovery has fetched back the rest. */
 enum status merge_undo_private(struct node *node, const struct import *bulk) MUST_CHECK;
 
 #endif

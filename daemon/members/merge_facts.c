@@ -2,10 +2,12 @@
 /* merge_facts.c - Encode and decode the facts of a merge. */
 #include "daemon/members/merge_facts.h"
 #include "daemon/gate/merges.h"
+#include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/rows.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "proto/base/mp_fields.h"
@@ -37,6 +39,15 @@ static bool is_standing(struct slice name, struct slice text)
 {
     return is_standing_field(name) && text.size <= STANDING_TEXT_MAX &&
            (!slice_is_text(name, "mail") || text.size == 0 || mail_is_refused(text));
+}
+
+/* Check whether the chapter's settings share this field of the standing.  The value
+ * matters only for "mail". */
+static bool is_shared(const struct node *node, struct slice name)
+{
+    return layers_is_link(name) || !tiers_may_choose(node->tier_config, name) ||
+           tiers_of_value(node->tier_config, name, slice_of_text("\xa2no"), false) !=
+               TIER_CHAPTER;
 }
 
 /* --- writing ------------------------------------------------------------------------------ */
@@ -151,6 +162,7 @@ enum status merge_facts_write(struct node *node, const uint8_t keep[ID_SIZE],
     write_standing(&of_other.layers, writer);
     mp_write_text(writer, "record");
     mp_write_bin(writer, record, ID_SIZE);
+    mp_write_key_uint(writer, "seq", batch_newest_seq(node) + 1);
     mp_map_end(writer, map);
     return writer->status;
 }
@@ -169,12 +181,12 @@ enum status merge_facts_read(struct node *node, const uint8_t other[ID_SIZE],
 
     erased_record_id(RECORD_DEPARTURE, other, id);
     if (!typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, id, &departure) ||
-        !mp_map_get_bin(departure.value[TIER_HQ], "record", record, ID_SIZE))
+        !mp_map_get_bin(departure.value[TIER_HQ], "record", record, ID_SIZE) ||
+        !mp_map_get_uint(departure.value[TIER_HQ], "seq", &out->seq))
         return NOT_FOUND;
     const struct slice facts = slice_of(out->bytes, departure.value[TIER_HQ].size);
 
     memcpy(out->bytes, departure.value[TIER_HQ].data, facts.size);
-    out->seq = departure.seq;
     out->edit = mp_map_get(facts, "edit");
     out->kept = mp_map_get(facts, "kept");
     out->other = mp_map_get(facts, "other");
@@ -191,8 +203,8 @@ enum status merge_facts_read(struct node *node, const uint8_t other[ID_SIZE],
     return merges_find_at_hq(node, hq_id, record, out->hq_id);
 }
 
-void merge_facts_apply(struct slice standing, const struct slice values[TIERS_ALL],
-                       struct layers *out)
+void merge_facts_apply(const struct node *node, struct slice standing,
+                       const struct slice values[TIERS_ALL], struct layers *out)
 {
     struct layers private;
 
@@ -204,7 +216,7 @@ void merge_facts_apply(struct slice standing, const struct slice values[TIERS_AL
 
         if (text.size != 0)
             field->own = text;
-        else if (is_standing(field->name, field->own))
+        else if (is_standing(field->name, field->own) && is_shared(node, field->name))
             field->own = layers_get(&private, standing_fields[i]).own;
     }
     layers_show_own(out);
@@ -220,16 +232,14 @@ void merge_facts_hide_person(struct layers *layers)
 
 /* --- narrowing ---------------------------------------------------------------------------- */
 
-/* Only a shared class gets into the facts, and its tier cannot change. */
+/* Copy the fields that are still shared, and the names of the details. */
 static void copy_shared(const struct node *node, struct slice fields, struct mp_writer *writer)
 {
     struct mp_fields field = mp_fields_of(fields, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
     const size_t map = mp_map_begin(writer);
 
     while (mp_fields_next(&field))
-        if (layers_is_link(field.name) || slice_is_text(field.raw, MERGE_FACTS_DETAIL) ||
-            !tiers_may_choose(node->tier_config, field.name) ||
-            tiers_of_value(node->tier_config, field.name, field.raw, false) != TIER_CHAPTER) {
+        if (slice_is_text(field.raw, MERGE_FACTS_DETAIL) || is_shared(node, field.name)) {
             mp_write_str(writer, field.name);
             mp_write_raw(writer, field.raw);
         }
@@ -239,12 +249,11 @@ static void copy_shared(const struct node *node, struct slice fields, struct mp_
 static enum status narrow(struct node *node, const struct change *departure)
 {
     const struct slice facts = departure->value[TIER_HQ];
-    const struct slice trail = departure->value[TIER_FEDERATION];
     struct mp_fields part = mp_fields_of(facts, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
-    uint8_t values[TIERS_PUBLISHED][RECORD_SIZE_MAX];
+    uint8_t bytes[RECORD_SIZE_MAX];
     struct mp_writer writer;
 
-    mp_writer_init(&writer, values[TIER_HQ], RECORD_SIZE_MAX);
+    mp_writer_init(&writer, bytes, sizeof bytes);
     const size_t map = mp_map_begin(&writer);
     while (mp_fields_next(&part)) {
         mp_write_str(&writer, part.name);
@@ -257,20 +266,24 @@ static enum status narrow(struct node *node, const struct change *departure)
     mp_map_end(&writer, map);
     if (writer.status != OK || writer.size >= facts.size)
         return writer.status;
-    memcpy(values[TIER_FEDERATION], trail.data, trail.size);
     return typed_records_put(node, RECORD_DEPARTURE, departure->id,
-                             slice_of(values[TIER_FEDERATION], trail.size),
-                             mp_writer_bytes(&writer));
+                             departure->value[TIER_FEDERATION], mp_writer_bytes(&writer));
 }
 
+/* The order of the departures must stay, because it is that of the merges. */
 enum status merge_facts_narrow(struct node *node)
 {
-    struct typed_records departures =
-        typed_records_of(node, node->feeds->own, RECORD_DEPARTURE);
-    struct change departure;
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    CLEANUP(rows_close) struct rows *rows = NULL;
+    struct change row;
     enum status status = OK;
 
-    while (status == OK && typed_records_next(&departures, &departure))
-        status = narrow(node, &departure);
-    return status;
+    if (generation == 0 || typed_records_none(node, node->feeds->own, RECORD_DEPARTURE))
+        return OK;
+    if ((rows = rows_open(node, generation, TIERS_BOTH, 0)) == NULL)
+        return NO_MEMORY;
+    while (status == OK && rows_next(rows, &row))
+        if (row.type == RECORD_DEPARTURE && row.tiers == TIERS_BOTH)
+            status = narrow(node, &row);
+    return status == OK ? rows_status(rows) : status;
 }

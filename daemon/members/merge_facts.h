@@ -17,7 +17,7 @@ struct node;
 
 /* The slices are MessagePack, and point into `bytes`. */
 struct merge_facts {
-    uint64_t seq;             /* of the departure */
+    uint64_t seq;             /* the chapter's sequence number at the merge */
     uint8_t keep[ID_SIZE];    /* the member who stayed */
     uint8_t hq_id[ID_SIZE];   /* HQ's record that both members were linked to */
     struct slice kept, other; /* the standings before the merge */
@@ -38,8 +38,8 @@ enum status merge_facts_read(struct node *node, const uint8_t other[ID_SIZE],
 enum status merge_facts_narrow(struct node *node) MUST_CHECK;
 
 /* Get the layers of a version, but with this standing.  Private values stay. */
-void merge_facts_apply(struct slice standing, const struct slice values[TIERS_ALL],
-                       struct layers *out);
+void merge_facts_apply(const struct node *node, struct slice standing,
+                       const struct slice values[TIERS_ALL], struct layers *out);
 /* Take the person's details out of HQ's layer, because they are someone else's. */
 void merge_facts_hide_person(struct layers *layers);
 

@@ -72,7 +72,7 @@ static enum status put_together(struct node *node, struct separation *separation
     if (!typed_records_get_member(node, separation->facts.keep, kept))
         return NOT_FOUND;
     layers_read(kept, &separation->of_keep);
-    merge_facts_apply(separation->facts.other, removal.before, other);
+    merge_facts_apply(node, separation->facts.other, removal.before, other);
     if (layers_get(other, "name").hq.size == 0)
         borrow_hq_layer(separation);
     uuid_format(separation->facts.hq_id, separation->hq_id);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* missed_removal.c - Write the note and the history entry from a copy of the member's values. */
+/* missed_removal.c - Write the note and the history entry from a copy of the values. */
 #include "daemon/records/missed_removal.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"

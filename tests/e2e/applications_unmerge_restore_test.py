@@ -246,21 +246,38 @@ def test_erasures():
         linked(fr, pairs[2][1], name="Other2", status="active", notes="Secret2", city="Town2")
 
 
-def test_hq_gets_no_private_date():
+def test_dates_become_private_during_the_merge():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr")
-        fr.ctl("tiers", "set", "joined=chapter")
-        pairs = answered_pairs(hq, fr, [("active", "active")])
-        answer(fr, pairs[0][0], "active", "expires=2100-12-31")
-        answer(fr, pairs[0][1], "active", "joined=2010-03-04", "notes=Secret")
-        merge_all(hq, fr, pairs)
-        settle(hq, fr)
-        f.agree()
-        check(f.files_contain("hq", "2099-12-31"), "HQ has the shared date")
-        for text in "2010-03-04", "Secret", "5550100":
-            check(not f.files_contain("hq", text), text)
+        steps = answered_triples(hq, fr)
+        before = rows(fr)
+        merge_triples(hq, fr, steps)
         fr.ctl("tiers", "set", "expires=chapter")
-        wait_until(lambda: not f.files_contain("hq", "2099-12-31"), MENDED, "it is withdrawn")
+        wait_until(lambda: not f.files_contain("hq", "2090-12-31"), MENDED, "it is withdrawn")
+        undo_all(hq, steps[0] + steps[1])
+        has_rows(fr, before)
+
+
+def test_what_hq_keeps():
+    """HQ gets no private value, and an erasure takes the rest, even from a revoked chapter."""
+    for is_revoked in False, True:
+        with Federation() as f:
+            hq, fr = f.hq, f.join("fr")
+            fr.ctl("tiers", "set", "joined=chapter")
+            [(keep, other)] = answered_pairs(hq, fr, [("active", "active")])
+            answer(fr, keep, "active", "expires=2100-12-31")
+            answer(fr, other, "active", "joined=2010-03-04", "notes=Secret")
+            merge_all(hq, fr, [(keep, other)])
+            settle(hq, fr)
+            f.agree()
+            check(f.files_contain("hq", "2099-12-31"), "HQ has the shared date")
+            for text in "2010-03-04", "Secret", "5550100":
+                check(not f.files_contain("hq", text), text)
+            if is_revoked:
+                fr.stop()
+                hq.ctl("chapters", "revoke", "fr")
+            hq.ctl("members", "erase", keep, check=False)
+            wait_until(lambda: not f.files_contain("hq", "2099-12-31"), MENDED, "it is erased")
 
 
 if __name__ == "__main__":
@@ -268,4 +285,5 @@ if __name__ == "__main__":
          test_answers_after_the_backup, test_changes_during_the_merge,
          test_a_backup_from_the_time_of_the_merge, test_three_people,
          test_only_one_person_at_the_chapter, test_the_kept_person_never_had_a_member,
-         test_a_recovery_that_replaces_all_rows, test_erasures, test_hq_gets_no_private_date)
+         test_a_recovery_that_replaces_all_rows, test_erasures,
+         test_dates_become_private_during_the_merge, test_what_hq_keeps)
