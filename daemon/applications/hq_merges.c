@@ -79,6 +79,24 @@ static bool may_come_back(struct node *node, const uint8_t id[ID_SIZE],
            !link_facts_person(node, note->kept).erased;
 }
 
+/* The history may lack the merge, as after a restore. */
+static enum status separate_from_facts(struct node *node, const uint8_t keep[ID_SIZE],
+                                       const struct relink *note)
+{
+    struct merge_facts facts;
+    uint8_t other[ID_SIZE];
+    enum status status;
+
+    if ((status = merges_latest(node, keep, other)) != OK ||
+        (status = merge_facts_read(node, other, &facts)) != OK)
+        return status;
+    const struct trail_stop gone = trail_here(node, other);
+
+    status = merges_seq(node, &gone) > note->seq ? undo_from_facts(node, &facts, note->history)
+                                                 : NOT_FOUND;
+    return status == OK ? relinks_add_standing(node, &facts) : status;
+}
+
 /* Undo the last merge that has followed from HQ's.  Return NOT_FOUND if there is none, or if
  * the operator has merged the member since. */
 static enum status separate(struct node *node, const struct relink *note)
@@ -91,8 +109,7 @@ static enum status separate(struct node *node, const struct relink *note)
         (status = merges_resolve(node, present)) != OK)
         return status;
     status = merge_undo_last(node, present, note->bulk, HISTORY_BY_HQ);
-    return status == NOT_FOUND ? undo_from_facts(node, present, note->seq, note->history)
-                               : status;
+    return status == NOT_FOUND ? separate_from_facts(node, present, note) : status;
 }
 
 /* An applicant has been shown with the kept record's details, so answers and edits are about
@@ -321,6 +338,20 @@ static bool is_behind_later_move(struct node *node, const struct relink *note,
            is_undone(node, &later);
 }
 
+/* HQ has erased a record that is merged away.  Nothing may remain of it, nor can HQ undo that. */
+static enum status forget_facts(struct node *node, const uint8_t id[ID_SIZE])
+{
+    const struct trail_stop here = trail_here(node, id);
+    struct merged_records merged = { .count = 1, .list = { here } };
+    enum status status = merges_collect(node, &here, &merged);
+
+    for (size_t i = 0; i < merged.count && status == OK; i++)
+        if (merge_facts_exist(node, merged.list[i].member))
+            status = link_may_write(node) ? merge_facts_forget(node, merged.list[i].member)
+                                          : REFUSED;
+    return status;
+}
+
 /* Judge a note by the member, or by the one whom they are merged into. */
 static enum status follow_note(struct node *node, const uint8_t id[ID_SIZE],
                                const struct relink *note, const struct hq_merges_answer *answer,
@@ -338,7 +369,7 @@ static enum status follow_note(struct node *node, const uint8_t id[ID_SIZE],
         return OK;
     }
     if (!is_undone(node, note))
-        return OK;
+        return link_facts_person(node, note->former).erased ? forget_facts(node, id) : OK;
     /* A recovery has fetched the undo back, or the former record's applicant has got the id of
      * a removed member. */
     if (memcmp(present, id, ID_SIZE) == 0 && memcmp(row.hq_id, note->former, ID_SIZE) == 0) {

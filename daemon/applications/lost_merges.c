@@ -15,36 +15,26 @@
 
 #include <string.h>
 
-/* A member, and what is known about the time when they were linked to a record at HQ. */
-struct linked {
-    const uint8_t *id;
-    const uint8_t *hq_id;
-    bool is_merged_away;
-    struct slice standing; /* empty unless the chapter has merged the member */
-};
-
-/* Make the note of the move to that record, and those of the moves before it. */
-static enum status recover_notes(struct node *node, struct linked member)
+/* Make the note of the member's move to HQ's record, and those of the moves before it. */
+static enum status recover_notes(struct node *node, const uint8_t id[ID_SIZE],
+                                 const uint8_t record[ID_SIZE], bool has_kept_layer)
 {
     uint8_t hq_id[ID_SIZE];
     struct relink note;
     enum status status = OK;
 
-    memcpy(hq_id, member.hq_id, ID_SIZE);
+    memcpy(hq_id, record, ID_SIZE);
     for (int i = 0; i < MERGES_MAX && status == OK; i++) {
-        if ((status = relinks_read_published(node, member.id, hq_id, &note)) != OK)
+        if ((status = relinks_read_published(node, id, hq_id, &note)) != OK)
             break;
-        note.has_kept_layer = !member.is_merged_away;
-        if (i == 0 && member.standing.size != 0) {
-            note.standing_size = member.standing.size;
-            memcpy(note.standing, member.standing.data, member.standing.size);
-        }
+        note.has_kept_layer = has_kept_layer;
         memcpy(hq_id, note.former, ID_SIZE);
         status = relinks_note_recovered(node, &note);
     }
     return status == NOT_FOUND ? OK : status;
 }
 
+/* A member who was merged away comes back with the backup's layer. */
 static enum status recover_merge(struct node *node, const struct change *departure)
 {
     struct merge_facts facts;
@@ -56,10 +46,7 @@ static enum status recover_merge(struct node *node, const struct change *departu
         return OK;
     if ((status = merge_facts_read(node, other, &facts)) != OK)
         return status == NOT_FOUND ? OK : status;
-    status = recover_notes(node, (struct linked){ facts.keep, facts.hq_id, false, facts.kept });
-    if (status == OK)
-        status = recover_notes(node, (struct linked){ other, facts.hq_id, true, facts.other });
-    return status;
+    return recover_notes(node, other, facts.hq_id, false);
 }
 
 static enum status recover_member(struct node *node, const struct change *member)
@@ -70,8 +57,7 @@ static enum status recover_member(struct node *node, const struct change *member
     if (!(member->tiers & TIERS_HQ) ||
         !uuid_parse(mp_map_text(member->value[TIER_HQ], HQ_ID_FIELD), hq_id))
         return OK;
-    if ((status = recover_notes(node, (struct linked){ .id = member->id, .hq_id = hq_id })) !=
-        OK)
+    if ((status = recover_notes(node, member->id, hq_id, true)) != OK)
         return status;
     return borrowed_note_recovered(node, member->id, hq_id);
 }
@@ -100,7 +86,6 @@ static enum status finish_lost_undos(struct node *node)
     return status == NOT_FOUND ? OK : status;
 }
 
-/* The rows come in order, so a note gets the standing from the first merge after it. */
 enum status lost_merges_recover(struct node *node)
 {
     const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;

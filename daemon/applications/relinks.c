@@ -310,3 +310,15 @@ uint64_t relinks_followed_at(struct node *node, const uint8_t id[ID_SIZE])
 
     return relinks_newest(node, id, &note) ? note.seq : 0;
 }
+
+enum status relinks_add_standing(struct node *node, const struct merge_facts *facts)
+{
+    struct relink note;
+
+    if (facts->kept.size == 0 || !relinks_newest(node, facts->keep, &note) ||
+        !note.is_recovered || memcmp(note.kept, facts->hq_id, ID_SIZE) != 0)
+        return OK;
+    note.standing_size = facts->kept.size;
+    memcpy(note.standing, facts->kept.data, facts->kept.size);
+    return put(&node->turn->txn, &note);
+}

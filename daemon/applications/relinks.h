@@ -30,7 +30,7 @@ struct relink {
     /* A recovery has made the note, so that the two numbers are from that time. */
     bool is_recovered;
     bool has_kept_layer;  /* the recovered member has HQ's layer of the kept record */
-    size_t standing_size; /* 0 unless the chapter had merged the recovered member */
+    size_t standing_size; /* 0 until another member has been separated from this one */
     uint8_t standing[STANDING_SIZE_MAX];
 };
 
@@ -65,6 +65,9 @@ enum status relinks_read_published(struct node *node, const uint8_t id[ID_SIZE],
                                    const uint8_t kept[ID_SIZE], struct relink *note) MUST_CHECK;
 /* Store a note that was read from its copy, unless this node has it. */
 enum status relinks_note_recovered(struct node *node, struct relink *note) MUST_CHECK;
+/* Give the recovered note of the member who stayed their standing from before an undone merge.
+ * A note must not have it earlier, because an erasure does not delete notes. */
+enum status relinks_add_standing(struct node *node, const struct merge_facts *facts) MUST_CHECK;
 /* Empty the copy of a note that has been reverted. */
 enum status relinks_withdraw(struct node *node, const struct relink *note) MUST_CHECK;
 

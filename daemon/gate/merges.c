@@ -152,10 +152,12 @@ uint64_t merges_seq(struct node *node, const struct trail_stop *other)
     struct change link;
 
     erased_record_id(RECORD_DEPARTURE, other->member, id);
-    return typed_records_get(node, feeds_find(node, other->chapter), RECORD_DEPARTURE, id,
-                             &link)
-               ? link.seq
-               : 0;
+    if (!typed_records_get(node, feeds_find(node, other->chapter), RECORD_DEPARTURE, id, &link))
+        return 0;
+    uint64_t first_put;
+
+    /* R29.17: the departure may have been put again. */
+    return mp_map_get_uint(link.value[TIER_HQ], "seq", &first_put) ? first_put : link.seq;
 }
 
 enum status merges_latest(struct node *node, const uint8_t keep[ID_SIZE],

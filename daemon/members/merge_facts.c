@@ -7,7 +7,6 @@
 #include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
-#include "daemon/records/rows.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "proto/base/mp_fields.h"
@@ -169,6 +168,22 @@ enum status merge_facts_write(struct node *node, const uint8_t keep[ID_SIZE],
 
 /* --- reading ------------------------------------------------------------------------------ */
 
+static bool get_departure(struct node *node, const uint8_t other[ID_SIZE], struct change *out)
+{
+    uint8_t id[ID_SIZE];
+
+    erased_record_id(RECORD_DEPARTURE, other, id);
+    return typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, id, out) &&
+           mp_map_get(out->value[TIER_HQ], "record").size != 0;
+}
+
+bool merge_facts_exist(struct node *node, const uint8_t other[ID_SIZE])
+{
+    struct change departure;
+
+    return get_departure(node, other, &departure);
+}
+
 enum status merge_facts_read(struct node *node, const uint8_t other[ID_SIZE],
                              struct merge_facts *out)
 {
@@ -179,10 +194,8 @@ enum status merge_facts_read(struct node *node, const uint8_t other[ID_SIZE],
     uint8_t hq_id[ID_SIZE];
     enum status status;
 
-    erased_record_id(RECORD_DEPARTURE, other, id);
-    if (!typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, id, &departure) ||
-        !mp_map_get_bin(departure.value[TIER_HQ], "record", record, ID_SIZE) ||
-        !mp_map_get_uint(departure.value[TIER_HQ], "seq", &out->seq))
+    if (!get_departure(node, other, &departure) ||
+        !mp_map_get_bin(departure.value[TIER_HQ], "record", record, ID_SIZE))
         return NOT_FOUND;
     const struct slice facts = slice_of(out->bytes, departure.value[TIER_HQ].size);
 
@@ -192,6 +205,7 @@ enum status merge_facts_read(struct node *node, const uint8_t other[ID_SIZE],
     out->other = mp_map_get(facts, "other");
     if (out->kept.size > STANDING_SIZE_MAX || out->other.size > STANDING_SIZE_MAX)
         return NOT_FOUND;
+    memcpy(out->gone, other, ID_SIZE);
     memcpy(id, other, ID_SIZE);
     if ((status = merges_kept(node, other, out->keep)) != OK ||
         (status = merges_resolve(node, id)) != OK)
@@ -227,10 +241,42 @@ void merge_facts_hide_person(struct layers *layers)
     for (size_t i = 0; i < layers->count; i++)
         if (!is_standing(layers->fields[i].name, layers->fields[i].hq))
             layers->fields[i].hq = SLICE_NONE;
-    layers_edit(layers, "name")->hq = slice_of_text(NAME_UNKNOWN);
+    struct layer_field *name = layers_edit(layers, "name");
+
+    name->hq = name->own.size != 0 ? name->own : slice_of_text(NAME_UNKNOWN);
 }
 
-/* --- narrowing ---------------------------------------------------------------------------- */
+/* --- withdrawing -------------------------------------------------------------------------- */
+
+/* The departure may point into the store. */
+static enum status replace(struct node *node, const struct change *departure,
+                           struct slice facts)
+{
+    const struct slice trail = departure->value[TIER_FEDERATION];
+    uint8_t copy[RECORD_SIZE_MAX];
+
+    memcpy(copy, trail.data, trail.size);
+    return typed_records_put(node, RECORD_DEPARTURE, departure->id, slice_of(copy, trail.size),
+                             facts);
+}
+
+/* The sequence number stays, because it gives the order of the merges. */
+enum status merge_facts_forget(struct node *node, const uint8_t other[ID_SIZE])
+{
+    const struct trail_stop here = trail_here(node, other);
+    struct change departure;
+    struct mp_writer writer;
+    uint8_t bytes[16];
+
+    if (!get_departure(node, other, &departure))
+        return OK;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 1);
+    mp_write_key_uint(&writer, "seq", merges_seq(node, &here));
+    const enum status status = replace(node, &departure, mp_writer_bytes(&writer));
+
+    return status == OK ? typed_records_wipe(node) : status;
+}
 
 /* Copy the fields that are still shared, and the names of the details. */
 static void copy_shared(const struct node *node, struct slice fields, struct mp_writer *writer)
@@ -266,24 +312,17 @@ static enum status narrow(struct node *node, const struct change *departure)
     mp_map_end(&writer, map);
     if (writer.status != OK || writer.size >= facts.size)
         return writer.status;
-    return typed_records_put(node, RECORD_DEPARTURE, departure->id,
-                             departure->value[TIER_FEDERATION], mp_writer_bytes(&writer));
+    return replace(node, departure, mp_writer_bytes(&writer));
 }
 
-/* The order of the departures must stay, because it is that of the merges. */
 enum status merge_facts_narrow(struct node *node)
 {
-    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
-    CLEANUP(rows_close) struct rows *rows = NULL;
-    struct change row;
+    struct typed_records departures =
+        typed_records_of(node, node->feeds->own, RECORD_DEPARTURE);
+    struct change departure;
     enum status status = OK;
 
-    if (generation == 0 || typed_records_none(node, node->feeds->own, RECORD_DEPARTURE))
-        return OK;
-    if ((rows = rows_open(node, generation, TIERS_BOTH, 0)) == NULL)
-        return NO_MEMORY;
-    while (status == OK && rows_next(rows, &row))
-        if (row.type == RECORD_DEPARTURE && row.tiers == TIERS_BOTH)
-            status = narrow(node, &row);
-    return status == OK ? rows_status(rows) : status;
+    while (status == OK && typed_records_next(&departures, &departure))
+        status = narrow(node, &departure);
+    return status;
 }

@@ -17,8 +17,8 @@ struct node;
 
 /* The slices are MessagePack, and point into `bytes`. */
 struct merge_facts {
-    uint64_t seq;             /* the chapter's sequence number at the merge */
     uint8_t keep[ID_SIZE];    /* the member who stayed */
+    uint8_t gone[ID_SIZE];    /* and the other one */
     uint8_t hq_id[ID_SIZE];   /* HQ's record that both members were linked to */
     struct slice kept, other; /* the standings before the merge */
     struct slice edit;        /* the kept member's new values */
@@ -34,6 +34,9 @@ enum status merge_facts_write(struct node *node, const uint8_t keep[ID_SIZE],
  * if the kept member is gone. */
 enum status merge_facts_read(struct node *node, const uint8_t other[ID_SIZE],
                              struct merge_facts *out) MUST_CHECK;
+bool merge_facts_exist(struct node *node, const uint8_t other[ID_SIZE]);
+/* Purge them from every node. */
+enum status merge_facts_forget(struct node *node, const uint8_t other[ID_SIZE]) MUST_CHECK;
 /* Take the fields that the chapter no longer shares out of all facts. */
 enum status merge_facts_narrow(struct node *node) MUST_CHECK;
 

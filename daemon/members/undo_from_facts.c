@@ -2,10 +2,8 @@
 /* undo_from_facts.c - Put the two members together from the facts, the kept member's details
  * and the backup's version of the other member. */
 #include "daemon/members/undo_from_facts.h"
-#include "daemon/gate/merges.h"
 #include "daemon/members/borrowed.h"
 #include "daemon/members/merge.h"
-#include "daemon/members/merge_facts.h"
 #include "daemon/members/undo.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/typed_records.h"
@@ -16,8 +14,7 @@
 #include <string.h>
 
 struct separation {
-    struct merge_facts facts;
-    uint8_t other[ID_SIZE];
+    const struct merge_facts *facts;
     char hq_id[UUID_TEXT_SIZE];
     uint8_t removal[HISTORY_ENTRY_SIZE_MAX];
     struct layers of_keep, of_other;
@@ -29,7 +26,7 @@ struct separation {
 static void write_edit(struct separation *separation)
 {
     struct mp_fields field =
-        mp_fields_of(separation->facts.edit, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+        mp_fields_of(separation->facts->edit, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
     struct mp_writer *writer = &separation->edit;
     const size_t map = mp_map_begin(writer);
 
@@ -65,17 +62,17 @@ static enum status put_together(struct node *node, struct separation *separation
     struct history_entry removal = { .seq = 0 };
     struct slice kept[TIERS_ALL];
     const enum status status =
-        undo_find_removal(node, separation->other, separation->removal, &removal);
+        undo_find_removal(node, separation->facts->gone, separation->removal, &removal);
 
     if (status != OK && status != NOT_FOUND)
         return status;
-    if (!typed_records_get_member(node, separation->facts.keep, kept))
+    if (!typed_records_get_member(node, separation->facts->keep, kept))
         return NOT_FOUND;
     layers_read(kept, &separation->of_keep);
-    merge_facts_apply(node, separation->facts.other, removal.before, other);
+    merge_facts_apply(node, separation->facts->other, removal.before, other);
     if (layers_get(other, "name").hq.size == 0)
         borrow_hq_layer(separation);
-    uuid_format(separation->facts.hq_id, separation->hq_id);
+    uuid_format(separation->facts->hq_id, separation->hq_id);
     layers_edit(other, HQ_ID_FIELD)->own = slice_of_text(separation->hq_id);
     layers_edit(other, HQ_VERSION_FIELD)->own = SLICE_NONE;
 
@@ -90,7 +87,7 @@ static enum status put_together(struct node *node, struct separation *separation
 static enum status separate(struct node *node, const struct separation *separation)
 {
     CLEANUP(undo_done) struct undo undo = { .undone.action = BULK_MERGE, .who = HISTORY_BY_HQ };
-    const struct merge_facts *facts = &separation->facts;
+    const struct merge_facts *facts = separation->facts;
     struct import_mark mark = { .bulk = true,
                                 .kind = MARK_CHANGED,
                                 .fields = mp_writer_bytes(&separation->edit) };
@@ -101,8 +98,8 @@ static enum status separate(struct node *node, const struct separation *separati
     memcpy(mark.id, facts->keep, ID_SIZE);
     memcpy(change.id, facts->keep, ID_SIZE);
     if ((status = imports_begin_bulk(node, undo.who, BULK_UNDO, SLICE_NONE, &undo.by)) != OK ||
-        (status = merge_bring_back(node, separation->other, &separation->fields, &undo.by,
-                                   undo.who, &result)) != OK)
+        (status = merge_bring_back(node, facts->gone, &separation->fields, &undo.by, undo.who,
+                                   &result)) != OK)
         return status;
     if (result.status != OK)
         return NOT_FOUND;
@@ -110,7 +107,7 @@ static enum status separate(struct node *node, const struct separation *separati
     return status == OK ? imports_put(node, &undo.by) : status;
 }
 
-enum status undo_from_facts(struct node *node, const uint8_t keep[ID_SIZE], uint64_t after_seq,
+enum status undo_from_facts(struct node *node, const struct merge_facts *facts,
                             uint64_t last_own_entry)
 {
     struct separation *separation = calloc(1, sizeof *separation);
@@ -118,11 +115,10 @@ enum status undo_from_facts(struct node *node, const uint8_t keep[ID_SIZE], uint
 
     if (separation == NULL)
         return NO_MEMORY;
-    if ((status = merges_latest(node, keep, separation->other)) == OK &&
-        (status = merge_facts_read(node, separation->other, &separation->facts)) == OK)
-        status = separation->facts.seq > after_seq ? put_together(node, separation) : NOT_FOUND;
-    if (status == OK && (status = separate(node, separation)) == OK)
-        status = borrowed_note(node, keep, separation->other, last_own_entry + 1);
+    separation->facts = facts;
+    if ((status = put_together(node, separation)) == OK &&
+        (status = separate(node, separation)) == OK)
+        status = borrowed_note(node, facts->keep, facts->gone, last_own_entry + 1);
     mp_writer_done(&separation->edit);
     mp_writer_done(&separation->fields);
     free(separation);

@@ -6,14 +6,11 @@
 #ifndef CHAPTERD_MEMBERS_UNDO_FROM_FACTS_H
 #define CHAPTERD_MEMBERS_UNDO_FROM_FACTS_H
 
-#include "proto/record.h"
+#include "daemon/members/merge_facts.h"
 
-struct node;
-
-/* Undo the last merge into `keep`, if it has facts and came after the sequence number
- * `after_seq`.  Otherwise return NOT_FOUND.  The member's history entries up to number
- * `last_own_entry` have no values of the other person. */
-enum status undo_from_facts(struct node *node, const uint8_t keep[ID_SIZE], uint64_t after_seq,
+/* Undo the merge, or return NOT_FOUND if that is refused.  The kept
+ * member's history entries up to number `last_own_entry` have no values of the other person. */
+enum status undo_from_facts(struct node *node, const struct merge_facts *facts,
                             uint64_t last_own_entry) MUST_CHECK;
 
 #endif

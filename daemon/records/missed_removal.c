@@ -9,7 +9,6 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/members/application.h"
 
 #include <string.h>
 
@@ -44,10 +43,9 @@ enum status missed_removal_note(struct node *node, const struct change *row)
         return OK;
     if ((status = store_get_values(&node->turn->txn, row, values)) != OK)
         return status;
-    const bool is_linked = mp_map_get(values[TIER_FEDERATION], HQ_LINK_FIELD).size != 0;
-    const uint64_t merge_seq = is_linked ? merged_at(node, row->id) : 0;
+    const uint64_t merge_seq = merged_at(node, row->id);
 
-    if (merge_seq == 0)
+    if (merge_seq == 0 || value_is_removal(values[TIER_FEDERATION]))
         return gone_note(node, row->id, values, false);
     /* The first write invalidates what points into the store. */
     for (int tier = 0; tier < TIERS_ALL; tier++) {

@@ -9,8 +9,8 @@
 
 struct node;
 
-/* Let lists recognize the member (gone.h).  If a linked member was merged away, also keep the
- * copy's version in the history, because HQ may undo its merge (R29.17). */
+/* Let lists recognize the member (gone.h).  If the member was merged away, also keep the
+ * copy's version in the history, because the merge may be undone (R29.17). */
 enum status missed_removal_note(struct node *node, const struct change *row) MUST_CHECK;
 
 #endif

@@ -82,6 +82,22 @@ def test_a_backup_older_than_the_members():
         hq_has_answers(f, fr, pairs)
 
 
+def test_a_backup_older_than_the_links():
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        for name in "Anna", "Bert":
+            fr.add(name=name, email=name.lower() + "@example.org", phone="555" + str(ord(name[0])))
+        back_up(f, fr)
+        pair = sign_up(hq, "Anna", "fr"), sign_up(hq, "Bert", "fr")
+        has_links(fr, pair)
+        before = rows(fr)
+        merge_all(hq, fr, [pair])
+        lose_disk(f, fr)
+        recover(f, fr)
+        undo(hq, *pair)
+        has_rows(fr, before)
+
+
 def test_answers_after_the_backup():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr")
@@ -114,8 +130,8 @@ def test_changes_during_the_merge():
         by_person = {row["hq_id"]: row for row in expected.values()}
 
         def change(some):
-            for (keep, _), (status, _) in zip(some, cases):
-                fields = ["expires=2100-12-31"] if status == "active" else []
+            for (keep, _), answers in zip(some, cases):
+                fields = ["expires=2100-12-31"] if "active" in answers or "left" in answers else []
                 answer(fr, keep, "active", *fields)
                 by_person[keep].update(status="active", **dict(x.split("=") for x in fields))
         back_up(f, fr)
@@ -227,9 +243,11 @@ def test_erasures():
     """The first person is erased while merged, and one of each other pair after the undo."""
     with Federation() as f:
         hq, fr = f.hq, f.join("fr")
+        fr.ctl("tiers", "set", "city=hq")
         pairs = answered_pairs(hq, fr, [("active", "active")] * 2 + [("pending", "active")])
         for number, (_, other) in enumerate(pairs):
-            answer(fr, other, "active", f"notes=Secret{number}", f"city=Town{number}")
+            answer(fr, other, "active", f"notes=Secret{number}", f"city=Town{number}",
+                   f"expires=209{number}-01-01")
         back_up(f, fr)
         merge_all(hq, fr, pairs)
         lose_disk(f, fr)
@@ -240,7 +258,8 @@ def test_erasures():
         for person in pairs[0][0], pairs[1][1], pairs[2][0]:
             hq.ctl("members", "erase", person, check=False)
         has_links(fr, [pairs[1][0], pairs[2][1]])
-        for text in "Secret0", "Town0", "Other0", "Kept0", "Secret1", "Town1", "Other1", "Kept2":
+        for text in ("Secret0", "Town0", "Other0", "Kept0", "2090-01-01", "Secret1", "Town1",
+                     "Other1", "2091-01-01", "Kept2"):
             wait_until(lambda: not f.files_contain("fr", text), MENDED, text + " is erased")
         linked(fr, pairs[1][0], name="Kept1", status="active", notes=None, city=None)
         linked(fr, pairs[2][1], name="Other2", status="active", notes="Secret2", city="Town2")
@@ -260,7 +279,7 @@ def test_dates_become_private_during_the_merge():
 
 def test_what_hq_keeps():
     """HQ gets no private value, and an erasure takes the rest, even from a revoked chapter."""
-    for is_revoked in False, True:
+    for is_revoked, erased in (False, 0), (False, 1), (True, 0):
         with Federation() as f:
             hq, fr = f.hq, f.join("fr")
             fr.ctl("tiers", "set", "joined=chapter")
@@ -276,14 +295,14 @@ def test_what_hq_keeps():
             if is_revoked:
                 fr.stop()
                 hq.ctl("chapters", "revoke", "fr")
-            hq.ctl("members", "erase", keep, check=False)
+            hq.ctl("members", "erase", (keep, other)[erased], check=False)
             wait_until(lambda: not f.files_contain("hq", "2099-12-31"), MENDED, "it is erased")
 
 
 if __name__ == "__main__":
     main(test_every_pair_of_answers, test_a_backup_older_than_the_members,
-         test_answers_after_the_backup, test_changes_during_the_merge,
-         test_a_backup_from_the_time_of_the_merge, test_three_people,
-         test_only_one_person_at_the_chapter, test_the_kept_person_never_had_a_member,
-         test_a_recovery_that_replaces_all_rows, test_erasures,
-         test_dates_become_private_during_the_merge, test_what_hq_keeps)
+         test_a_backup_older_than_the_links, test_answers_after_the_backup,
+         test_changes_during_the_merge, test_a_backup_from_the_time_of_the_merge,
+         test_three_people, test_only_one_person_at_the_chapter,
+         test_the_kept_person_never_had_a_member, test_a_recovery_that_replaces_all_rows,
+         test_erasures, test_dates_become_private_during_the_merge, test_what_hq_keeps)
