@@ -92,8 +92,7 @@ static enum status separate_from_facts(struct node *node, const uint8_t keep[ID_
         return status;
     const struct trail_stop gone = trail_here(node, other);
 
-    status = merges_seq(node, &gone) > note->seq ? undo_from_facts(node, &facts, note->history)
-                                                 : NOT_FOUND;
+    status = merges_seq(node, &gone) > note->seq ? undo_from_facts(node, &facts) : NOT_FOUND;
     return status == OK ? relinks_add_standing(node, &facts) : status;
 }
 
@@ -338,7 +337,7 @@ static bool is_behind_later_move(struct node *node, const struct relink *note,
            is_undone(node, &later);
 }
 
-/* HQ has erased a record that is merged away.  Nothing may remain of it, nor can HQ undo that. */
+/* HQ has erased a record that is merged away, so it cannot undo that merge any more. */
 static enum status forget_facts(struct node *node, const uint8_t id[ID_SIZE])
 {
     const struct trail_stop here = trail_here(node, id);

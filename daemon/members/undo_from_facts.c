@@ -2,7 +2,6 @@
 /* undo_from_facts.c - Put the two members together from the facts, the kept member's details
  * and the backup's version of the other member. */
 #include "daemon/members/undo_from_facts.h"
-#include "daemon/members/borrowed.h"
 #include "daemon/members/merge.h"
 #include "daemon/members/undo.h"
 #include "daemon/own/batch.h"
@@ -107,8 +106,7 @@ static enum status separate(struct node *node, const struct separation *separati
     return status == OK ? imports_put(node, &undo.by) : status;
 }
 
-enum status undo_from_facts(struct node *node, const struct merge_facts *facts,
-                            uint64_t last_own_entry)
+enum status undo_from_facts(struct node *node, const struct merge_facts *facts)
 {
     struct separation *separation = calloc(1, sizeof *separation);
     enum status status;
@@ -116,9 +114,8 @@ enum status undo_from_facts(struct node *node, const struct merge_facts *facts,
     if (separation == NULL)
         return NO_MEMORY;
     separation->facts = facts;
-    if ((status = put_together(node, separation)) == OK &&
-        (status = separate(node, separation)) == OK)
-        status = borrowed_note(node, facts->keep, facts->gone, last_own_entry + 1);
+    if ((status = put_together(node, separation)) == OK)
+        status = separate(node, separation);
     mp_writer_done(&separation->edit);
     mp_writer_done(&separation->fields);
     free(separation);

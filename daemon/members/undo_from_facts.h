@@ -8,9 +8,7 @@
 
 #include "daemon/members/merge_facts.h"
 
-/* Undo the merge, or return NOT_FOUND if that is refused.  The kept
- * member's history entries up to number `last_own_entry` have no values of the other person. */
-enum status undo_from_facts(struct node *node, const struct merge_facts *facts,
-                            uint64_t last_own_entry) MUST_CHECK;
+/* Undo the merge, or return NOT_FOUND if that is refused. */
+enum status undo_from_facts(struct node *node, const struct merge_facts *facts) MUST_CHECK;
 
 #endif

@@ -287,6 +287,6 @@ enum status undo_merge_finish(struct node *node, const struct import *merge,
         status = take_lapse_back(node, change->id, who);
     if (status == OK && outcome.approved)
         status = repeat_approval(node, change, who);
-    /* undo_from_facts.c has no marks, and makes its own note. */
+    /* A merge that a restore has lost has no marks, and the recovery has made the note. */
     return status == OK && merge->first != 0 ? note_borrowed(node, merge, change->id) : status;
 }
