@@ -2,8 +2,8 @@
 /* hq_merges.h - Give a member their own link back when HQ undoes a merge (R29.14).
  *
  * A link follows HQ's merge to the kept record, and the chapter may then merge two members.
- * relinks.h notes where the link came from.  intake.c and endings.c revert what no longer
- * holds before they act on HQ's feed. */
+ * relinks.h notes where the link came from.  intake.c and endings.c revert the undone
+ * merges before they act on HQ's feed. */
 #ifndef CHAPTERD_APPLICATIONS_HQ_MERGES_H
 #define CHAPTERD_APPLICATIONS_HQ_MERGES_H
 

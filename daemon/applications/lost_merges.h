@@ -9,8 +9,8 @@
 
 struct node;
 
-/* Read what the last recovery has fetched back, unless that is done.  Return REFUSED if members
- * may not change now. */
+/* Once after a recovery, make the notes and separate the private fields of merges that are
+ * undone.  Return REFUSED if members may not change now. */
 enum status lost_merges_recover(struct node *node) MUST_CHECK;
 
 #endif

@@ -27,7 +27,7 @@ struct relink {
     uint64_t applied_s;
     bool dropped;
     bool listed;
-    /* A recovery has made the note, so that the two numbers are from that time. */
+    /* A recovery has made the note, so `bulk` and `history` are from that time. */
     bool is_recovered;
     bool has_kept_layer;  /* the recovered member has HQ's layer of the kept record */
     size_t standing_size; /* 0 until another member has been separated from this one */
@@ -65,8 +65,8 @@ enum status relinks_read_published(struct node *node, const uint8_t id[ID_SIZE],
                                    const uint8_t kept[ID_SIZE], struct relink *note) MUST_CHECK;
 /* Store a note that was read from its copy, unless this node has it. */
 enum status relinks_note_recovered(struct node *node, struct relink *note) MUST_CHECK;
-/* Give the recovered note of the member who stayed their standing from before an undone merge.
- * A note must not have it earlier, because an erasure does not delete notes. */
+/* Add the kept member's former standing to their recovered note.  Call this only once the
+ * members are separated, because an erasure would leave those dates in the note. */
 enum status relinks_add_standing(struct node *node, const struct merge_facts *facts) MUST_CHECK;
 /* Empty the copy of a note that has been reverted. */
 enum status relinks_withdraw(struct node *node, const struct relink *note) MUST_CHECK;

@@ -169,7 +169,7 @@ static enum status extend(struct store_txn *txn, const struct note *wanted)
     return status == NOT_FOUND ? add(txn, wanted, wanted->first - 1) : status;
 }
 
-/* Make a note for each of those records that a layer of this version may have values of. */
+/* Make a note for each record that HQ had merged when it sent this version of its layer. */
 static enum status note_merged(struct node *node, const uint8_t member[ID_SIZE],
                                const struct merged_records *merged, uint64_t version,
                                uint64_t first)

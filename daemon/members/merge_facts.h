@@ -25,8 +25,8 @@ struct merge_facts {
     uint8_t bytes[RECORD_SIZE_MAX];
 };
 
-/* Write the facts, or nothing unless the members have the same "hq_id".  `merged` is the map of
- * the fields that the kept member will have. */
+/* Write the facts if both members have the same "hq_id".  `merged` is the map of the fields
+ * that the kept member will have. */
 enum status merge_facts_write(struct node *node, const uint8_t keep[ID_SIZE],
                               const uint8_t other[ID_SIZE], struct slice merged,
                               struct mp_writer *writer) MUST_CHECK;
@@ -35,9 +35,9 @@ enum status merge_facts_write(struct node *node, const uint8_t keep[ID_SIZE],
 enum status merge_facts_read(struct node *node, const uint8_t other[ID_SIZE],
                              struct merge_facts *out) MUST_CHECK;
 bool merge_facts_exist(struct node *node, const uint8_t other[ID_SIZE]);
-/* Purge them from every node. */
+/* Purge the facts of that merge from every node. */
 enum status merge_facts_forget(struct node *node, const uint8_t other[ID_SIZE]) MUST_CHECK;
-/* Take the fields that the chapter no longer shares out of all facts. */
+/* Remove the private fields from all facts, after a change of the tiers. */
 enum status merge_facts_narrow(struct node *node) MUST_CHECK;
 
 /* Get the layers of a version, but with this standing.  Private values stay. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* undo.h - Undo an import or a bulk change, or bring back a removed member.
+/* undo.h - Undo an import or a bulk change.
  *
  * The control commands call this module when the user asks for an undo.  It takes the previous
  * values from the local history of edits, and leaves alone anything that has been changed
@@ -52,19 +52,5 @@ enum status undo_next(struct node *node, struct undo *undo) MUST_CHECK;
 enum status undo_change(struct node *node, struct undo *undo, const struct import_mark *mark,
                         const struct history_entry *change) MUST_CHECK;
 void undo_done(struct undo *undo);
-
-/* Return true if a removal at that time is recent enough to be undone. */
-bool undo_removal_is_recent(struct node *node, uint64_t time_s);
-/* Copy the entry of such a removal into `buffer`, which has HISTORY_ENTRY_SIZE_MAX bytes, and
- * decode it.  Returns NOT_FOUND unless it has the member's newest version. */
-enum status undo_find_removal(struct node *node, const uint8_t id[ID_SIZE], uint8_t *buffer,
-                              struct history_entry *out) MUST_CHECK;
-/* Restore a removed member from the history. */
-enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const char *who,
-                         struct write_result *out_result) MUST_CHECK;
-/* Restore a member whom a transfer removed.  The caller knows that no other chapter has
- * them. */
-enum status undo_transfer(struct node *node, const uint8_t id[ID_SIZE],
-                          struct write_result *out_result) MUST_CHECK;
 
 #endif

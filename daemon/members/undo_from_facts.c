@@ -4,6 +4,7 @@
 #include "daemon/members/undo_from_facts.h"
 #include "daemon/members/merge.h"
 #include "daemon/members/undo.h"
+#include "daemon/members/undo_removal.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/typed_records.h"
 #include "proto/base/mp_fields.h"

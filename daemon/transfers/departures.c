@@ -4,7 +4,7 @@
 #include "daemon/gate/gate.h"
 #include "daemon/gate/trail.h"
 #include "daemon/members/lapse.h"
-#include "daemon/members/undo.h"
+#include "daemon/members/undo_removal.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"

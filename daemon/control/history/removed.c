@@ -12,7 +12,7 @@
 #include "daemon/control/search/search_query.h"
 #include "daemon/control/values.h"
 #include "daemon/gate/merges.h"
-#include "daemon/members/undo.h"
+#include "daemon/members/undo_removal.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/transfers/transfers.h"

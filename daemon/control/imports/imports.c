@@ -10,7 +10,7 @@
 #include "daemon/gate/import_lock.h"
 #include "daemon/gate/numbers.h"
 #include "daemon/members/maps.h"
-#include "daemon/members/undo.h"
+#include "daemon/members/undo_removal.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/gone.h"

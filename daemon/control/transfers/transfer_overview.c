@@ -11,7 +11,7 @@
 #include "daemon/control/values.h"
 #include "daemon/gate/merges.h"
 #include "daemon/gate/trail.h"
-#include "daemon/members/undo.h"
+#include "daemon/members/undo_removal.h"
 #include "daemon/records/erased.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
