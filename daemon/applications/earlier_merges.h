@@ -11,5 +11,8 @@
 struct node;
 
 enum status earlier_merges_load(struct node *node) MUST_CHECK;
+/* Publish those notes and the facts of their merges, so that they outlast a restore.  Return
+ * REFUSED if members may not change now. */
+enum status earlier_merges_publish(struct node *node) MUST_CHECK;
 
 #endif

@@ -4,6 +4,7 @@
  * Reverting may separate more members than necessary.  The next pass then follows those merges
  * again that still hold. */
 #include "daemon/applications/hq_merges.h"
+#include "daemon/applications/earlier_merges.h"
 #include "daemon/applications/hand_over.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
@@ -469,7 +470,11 @@ enum status hq_merges_revert(struct node *node)
         links->merges_epoch = hq->epoch;
         links->merges_seq = hq->seq;
     }
-    return status;
+    if (status != OK || links->merges_published)
+        return status;
+    status = earlier_merges_publish(node);
+    links->merges_published = status == OK;
+    return status == REFUSED ? OK : status; /* a count must not wait for this */
 }
 
 enum status hq_merges_release(struct node *node, const struct hq_merges_answer *answer)

@@ -152,7 +152,7 @@ static enum status put_copy(struct node *node, const struct relink *note, struct
     return status == TOO_LARGE ? OK : status;
 }
 
-static enum status publish(struct node *node, const struct relink *note)
+enum status relinks_publish(struct node *node, const struct relink *note)
 {
     uint8_t bytes[COPY_SIZE_MAX];
     uint8_t former[ID_SIZE];
@@ -174,6 +174,15 @@ static enum status publish(struct node *node, const struct relink *note)
     mp_map_end(&writer, map);
     ASSERT(writer.status == OK);
     return put_copy(node, note, mp_writer_bytes(&writer));
+}
+
+bool relinks_is_published(struct node *node, const struct relink *note)
+{
+    uint8_t id[ID_SIZE];
+    struct change copy;
+
+    copy_id_of(note->member, note->kept, id);
+    return typed_records_get(node, node->feeds->own, RECORD_ARRIVAL, id, &copy);
 }
 
 enum status relinks_withdraw(struct node *node, const struct relink *note)
@@ -254,7 +263,7 @@ enum status relinks_note(struct node *node, const uint8_t id[ID_SIZE],
     struct relink note = note_of(id, feeds_own_mark(node)->seq, &row, kept);
     const enum status status = put_now(txn, &note);
 
-    return status == OK ? publish(node, &note) : status;
+    return status == OK ? relinks_publish(node, &note) : status;
 }
 
 static bool has_note(struct store_txn *txn, const uint8_t id[ID_SIZE], uint64_t history)

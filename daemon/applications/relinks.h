@@ -60,6 +60,9 @@ enum status relinks_note(struct node *node, const uint8_t id[ID_SIZE],
 enum status relinks_note_earlier(struct node *node, uint64_t number, uint64_t bulk,
                                  const uint8_t kept[ID_SIZE]) MUST_CHECK;
 
+/* Check whether the note has ever had a copy.  Those of relinks_note_earlier() lack one. */
+bool relinks_is_published(struct node *node, const struct relink *note);
+enum status relinks_publish(struct node *node, const struct relink *note) MUST_CHECK;
 /* Read the copy of the note about the member's move to `kept`, or return NOT_FOUND. */
 enum status relinks_read_published(struct node *node, const uint8_t id[ID_SIZE],
                                    const uint8_t kept[ID_SIZE], struct relink *note) MUST_CHECK;

@@ -57,12 +57,10 @@ struct shared {
     struct layers layers;
 };
 
-static bool read_shared(struct node *node, const uint8_t id[ID_SIZE], struct shared *out)
+static void read_shared(struct shared *out)
 {
     struct layers whole;
 
-    if (!typed_records_get_member(node, id, out->values))
-        return false;
     layers_read(out->values, &whole);
     layers_read((struct slice[TIERS_ALL]){ out->values[TIER_FEDERATION], out->values[TIER_HQ] },
                 &out->layers);
@@ -73,7 +71,6 @@ static bool read_shared(struct node *node, const uint8_t id[ID_SIZE], struct sha
         if (!slice_equal(field->own, layers_at(&whole, field->name)->own))
             field->own = SLICE_NONE;
     }
-    return true;
 }
 
 static void write_standing(const struct layers *shared, struct mp_writer *writer)
@@ -129,6 +126,37 @@ static void write_edit(struct shared *keep, struct shared *other, struct slice e
     mp_map_end(writer, map);
 }
 
+/* The caller has set the values of both members. */
+static enum status write_facts(struct shared *keep, struct shared *other, struct slice edit,
+                               uint64_t seq, struct mp_writer *writer)
+{
+    const struct slice link = history_text(keep->values, HQ_ID_FIELD);
+    uint8_t hq_id[ID_SIZE];
+    uint8_t record[ID_SIZE];
+
+    if (!uuid_parse(link, hq_id) ||
+        !slice_equal(link, history_text(other->values, HQ_ID_FIELD)))
+        return OK;
+    read_shared(keep);
+    read_shared(other);
+    /* The id must not outlast HQ's erasure of the person. */
+    erased_record_id(RECORD_ERASURE, hq_id, record);
+    mp_writer_init_heap(writer, RECORD_SIZE_MAX);
+
+    const size_t map = mp_map_begin(writer);
+    mp_write_text(writer, "edit");
+    write_edit(keep, other, edit, writer);
+    mp_write_text(writer, "kept");
+    write_standing(&keep->layers, writer);
+    mp_write_text(writer, "other");
+    write_standing(&other->layers, writer);
+    mp_write_text(writer, "record");
+    mp_write_bin(writer, record, ID_SIZE);
+    mp_write_key_uint(writer, "seq", seq);
+    mp_map_end(writer, map);
+    return writer->status;
+}
+
 enum status merge_facts_write(struct node *node, const uint8_t keep[ID_SIZE],
                               const uint8_t other[ID_SIZE], struct slice merged,
                               struct mp_writer *writer)
@@ -136,34 +164,15 @@ enum status merge_facts_write(struct node *node, const uint8_t keep[ID_SIZE],
     CLEANUP(mp_writer_done) struct mp_writer edit = { 0 };
     struct shared of_keep;
     struct shared of_other;
-    uint8_t hq_id[ID_SIZE];
-    uint8_t record[ID_SIZE];
 
-    if (!read_shared(node, keep, &of_keep) || !read_shared(node, other, &of_other) ||
-        !uuid_parse(history_text(of_keep.values, HQ_ID_FIELD), hq_id) ||
-        !slice_equal(history_text(of_keep.values, HQ_ID_FIELD),
-                     history_text(of_other.values, HQ_ID_FIELD)))
+    if (!typed_records_get_member(node, keep, of_keep.values) ||
+        !typed_records_get_member(node, other, of_other.values))
         return OK;
     mp_writer_init_heap(&edit, 2 * LAYERS_SIZE_MAX);
     history_write_edit(of_keep.values, (struct slice[TIERS_ALL]){ merged }, &edit);
-    if (edit.status != OK)
-        return edit.status;
-    /* The id must not outlast HQ's erasure of the person. */
-    erased_record_id(RECORD_ERASURE, hq_id, record);
-    mp_writer_init_heap(writer, RECORD_SIZE_MAX);
-
-    const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "edit");
-    write_edit(&of_keep, &of_other, mp_writer_bytes(&edit), writer);
-    mp_write_text(writer, "kept");
-    write_standing(&of_keep.layers, writer);
-    mp_write_text(writer, "other");
-    write_standing(&of_other.layers, writer);
-    mp_write_text(writer, "record");
-    mp_write_bin(writer, record, ID_SIZE);
-    mp_write_key_uint(writer, "seq", batch_newest_seq(node) + 1);
-    mp_map_end(writer, map);
-    return writer->status;
+    return edit.status != OK ? edit.status
+                             : write_facts(&of_keep, &of_other, mp_writer_bytes(&edit),
+                                           batch_newest_seq(node) + 1, writer);
 }
 
 /* --- reading ------------------------------------------------------------------------------ */
@@ -292,27 +301,60 @@ static void copy_shared(const struct node *node, struct slice fields, struct mp_
     mp_map_end(writer, map);
 }
 
-static enum status narrow(struct node *node, const struct change *departure)
+static enum status write_shared(const struct node *node, struct slice facts,
+                                struct mp_writer *writer)
 {
-    const struct slice facts = departure->value[TIER_HQ];
     struct mp_fields part = mp_fields_of(facts, RECORD_FIELDS_MAX, RECORD_SIZE_MAX);
+    const size_t map = mp_map_begin(writer);
+
+    while (mp_fields_next(&part)) {
+        mp_write_str(writer, part.name);
+        if (slice_is_text(part.name, "edit") || slice_is_text(part.name, "kept") ||
+            slice_is_text(part.name, "other"))
+            copy_shared(node, part.raw, writer);
+        else
+            mp_write_raw(writer, part.raw);
+    }
+    mp_map_end(writer, map);
+    return writer->status;
+}
+
+/* Store the shared part of the facts, unless the departure has just that. */
+static enum status put_shared(struct node *node, const struct change *departure,
+                              struct slice facts)
+{
     uint8_t bytes[RECORD_SIZE_MAX];
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    const size_t map = mp_map_begin(&writer);
-    while (mp_fields_next(&part)) {
-        mp_write_str(&writer, part.name);
-        if (slice_is_text(part.name, "edit") || slice_is_text(part.name, "kept") ||
-            slice_is_text(part.name, "other"))
-            copy_shared(node, part.raw, &writer);
-        else
-            mp_write_raw(&writer, part.raw);
-    }
-    mp_map_end(&writer, map);
-    if (writer.status != OK || writer.size >= facts.size)
-        return writer.status;
-    return replace(node, departure, mp_writer_bytes(&writer));
+    const enum status status = write_shared(node, facts, &writer);
+
+    return status != OK || slice_equal(mp_writer_bytes(&writer), departure->value[TIER_HQ])
+               ? status
+               : replace(node, departure, mp_writer_bytes(&writer));
+}
+
+enum status merge_facts_add(struct node *node, const struct history_entry *removal,
+                            const struct slice kept[TIERS_ALL], struct slice edit)
+{
+    CLEANUP(mp_writer_done) struct mp_writer facts = { 0 };
+    struct shared of_keep;
+    struct shared of_other;
+    struct change departure;
+    uint8_t id[ID_SIZE];
+
+    erased_record_id(RECORD_DEPARTURE, removal->id, id);
+    if (!typed_records_get(node, node->feeds->own, RECORD_DEPARTURE, id, &departure) ||
+        departure.value[TIER_HQ].size > 1)
+        return OK;
+    memcpy(of_keep.values, kept, sizeof of_keep.values);
+    memcpy(of_other.values, removal->before, sizeof of_other.values);
+    enum status status = write_facts(&of_keep, &of_other, edit, departure.seq, &facts);
+
+    /* The tiers may have changed since the merge. */
+    if (status == OK && facts.size != 0)
+        status = put_shared(node, &departure, mp_writer_bytes(&facts));
+    return status == TOO_LARGE ? OK : status;
 }
 
 enum status merge_facts_narrow(struct node *node)
@@ -323,6 +365,7 @@ enum status merge_facts_narrow(struct node *node)
     enum status status = OK;
 
     while (status == OK && typed_records_next(&departures, &departure))
-        status = narrow(node, &departure);
+        if (departure.value[TIER_HQ].size > 1)
+            status = put_shared(node, &departure, departure.value[TIER_HQ]);
     return status;
 }

@@ -10,6 +10,7 @@
 
 #include "proto/members/layers.h"
 
+struct history_entry;
 struct node;
 
 #define STANDING_SIZE_MAX 1024    /* as a map */
@@ -30,6 +31,10 @@ struct merge_facts {
 enum status merge_facts_write(struct node *node, const uint8_t keep[ID_SIZE],
                               const uint8_t other[ID_SIZE], struct slice merged,
                               struct mp_writer *writer) MUST_CHECK;
+/* Publish the facts of a merge that has none, from the other member's removal, the kept
+ * member's former version and the merge's edit. */
+enum status merge_facts_add(struct node *node, const struct history_entry *removal,
+                            const struct slice kept[TIERS_ALL], struct slice edit) MUST_CHECK;
 /* Read the facts of the merge that has removed `other`.  Return NOT_FOUND if there are none, or
  * if the kept member is gone. */
 enum status merge_facts_read(struct node *node, const uint8_t other[ID_SIZE],

@@ -4,9 +4,10 @@
 import contextlib
 import itertools
 
+import restores
 from applying import becomes, linked, sign_up
 from erase_reach_test import holders, when_done
-from federation import BIN, CLEARED, Federation, check, main, wait_until
+from federation import BIN, CLEARED, MENDED, Federation, check, main, wait_until
 from former import former_programs
 from unmerging import (ANSWERS, answer, answered_pairs, has_links, has_rows, merge, rows, settle,
                        undo)
@@ -46,6 +47,30 @@ def test_every_pair_of_answers():
             becomes(hq, member["hq_id"], answers="fr:" + member["status"])
         f.agree()
         f.verify_all()
+
+
+def test_a_restore_from_before_the_merge():
+    if not (former := former_programs("1.8.0")):
+        return
+    with old_federation(former) as (f, hq, fr):
+        pairs = answered_pairs(hq, fr, [*itertools.product((*ANSWERS, "listed"), repeat=2)])
+
+        def shared_rows():
+            return {key: row | {"phone": None, "tags": None} for key, row in rows(fr).items()}
+        before = shared_rows()
+        restores.save(fr)
+        for pair in pairs:
+            merge(hq, *pair)
+        has_links(fr, [keep for keep, _ in pairs])
+        restart(hq)
+        restart(fr)
+        settle(hq, fr)
+        f.agree()
+        restores.go_back(fr)
+        for pair in pairs:
+            undo(hq, *pair)
+        wait_until(lambda: fr.feeds().get("fr", [0])[0] > 1 and shared_rows() == before, MENDED,
+                   "everyone has their own answer and dates")
 
 
 def test_merges_of_both_versions():
@@ -188,4 +213,5 @@ if __name__ == "__main__":
     main(test_every_pair_of_answers, test_merges_of_both_versions,
          test_the_kept_record_never_applied,
          test_the_history_loses_the_values_that_filled_blanks_at_hq,
-         test_the_upgrade_leaves_an_undone_merge_alone, test_a_link_that_has_come_back)
+         test_the_upgrade_leaves_an_undone_merge_alone, test_a_link_that_has_come_back,
+         test_a_restore_from_before_the_merge)
