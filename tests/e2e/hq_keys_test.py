@@ -81,11 +81,15 @@ def test_online_chapters_follow():
         check("Canary" not in names(thief, "fr"), "the thief received a member")
         thief.stop()
         fr.ctl("feeds", "export", f.dir + "/fr.feeds")
-        fr.stop()
+        # HQ skips a feed of the file while it is fetching that feed from any chapter.
+        chapters = f.running()
+        for chapter in chapters:
+            chapter.stop()
         f.hq.start()
         f.hq.ctl("feeds", "import", f.dir + "/fr.feeds")
         check(names(f.hq, "fr") == ["Canary"], names(f.hq, "fr"))
-        fr.start()
+        for chapter in chapters:
+            chapter.start()
         f.agree()
         f.verify_all()
 
