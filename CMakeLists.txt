@@ -2,7 +2,7 @@
 # The project targets CMake 4.4 and GCC 16.  It must also build with the tools of a bare Debian 12,
 # which are CMake 3.25 and GCC 12.
 cmake_minimum_required(VERSION 3.25...4.4)
-project(chapterd VERSION 1.9.0 LANGUAGES C)
+project(chapterd VERSION 2.0.0 LANGUAGES C)
 
 option(CHAPTERD_WERROR "Treat warnings as errors (continuous integration)" OFF)
 if(PROJECT_IS_TOP_LEVEL)

@@ -9,7 +9,7 @@ from federation import BIN, check
 from skips import EXIT_SKIPPED, not_applicable, skip
 
 BUILDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "former")
-RELEASES = ("1.8.0", "1.0.0")
+RELEASES = ("1.9.0", "1.8.0", "1.0.0")
 LAST, OLDEST = RELEASES[0], RELEASES[-1]
 # Building a release takes minutes, so only the long form of the tests has them all.
 TESTED = RELEASES if os.environ.get("CHAPTERD_TEST_LONG") else (LAST,)
