@@ -10,17 +10,12 @@ import sys
 EXIT_SKIPPED = 77
 
 skipped = []  # the reason of each skip so far
-avoidable = []  # those that fail CI
 inapplicable = []
 
 
-def skip(reason, fails_ci=True):
-    """Record that a package, a privilege or a kernel feature is missing, and return.
-
-    Pass fails_ci=False only if .ci/run cannot provide what is missing, such as git's history."""
+def skip(reason):
+    """Record that a package, a privilege, a kernel feature or git's history is missing, and return."""
     skipped.append(reason)
-    if fails_ci:
-        avoidable.append(reason)
     print("skipped: " + reason, flush=True)
 
 
@@ -34,7 +29,7 @@ def not_applicable(reason):
 
 def finish(failed=False):
     """End the test.  A failure takes precedence over a skip."""
-    if avoidable and os.environ.get("CI") == "true":
+    if skipped and os.environ.get("CI") == "true":
         print("FAILED  a skip is a failure when CI=true", flush=True)
         failed = True
     sys.exit(1 if failed else EXIT_SKIPPED if skipped else 0)

@@ -20,10 +20,9 @@ from federation import check, main
 from skips import not_applicable, skip
 def passes(): not_applicable("this is not a skip")
 def skips(): skip("%s")
-def skips_also_in_ci(): skip("%s", fails_ci=False)
 def fails(): check(False, "on purpose")
-main(passes, skips, skips_also_in_ci, fails)
-""" % (REASON, REASON)
+main(passes, skips, fails)
+""" % REASON
 # A process works for 0.3 s after its parent has ended.  The test waits until it is gone.
 ORPHAN_EXAMPLE = """
 import os, subprocess, sys, time
@@ -38,7 +37,6 @@ EXAMPLES = {
     "c_skips_and_fails": [os.path.abspath(os.path.join(BIN, "skip_example")), "*"],
     "python_passes": [sys.executable, "-c", PYTHON_EXAMPLE, "passes"],
     "python_skips": [sys.executable, "-c", PYTHON_EXAMPLE, "--except", "fails"],
-    "python_skips_also_in_ci": [sys.executable, "-c", PYTHON_EXAMPLE, "skips_also_in_ci"],
     "python_skips_and_fails": [sys.executable, "-c", PYTHON_EXAMPLE],
     "python_unknown_case": [sys.executable, "-c", PYTHON_EXAMPLE, "misspelled"],
 }
@@ -65,7 +63,6 @@ def run_examples(ci):
 def check_examples(ci, verdict_on_skip):
     verdicts, summary = run_examples(ci)
     expected = {name: "Passed" if name.endswith("passes") else
-                "Skipped" if name.endswith("also_in_ci") else
                 verdict_on_skip if name.endswith("skips") else "Failed" for name in EXAMPLES}
     check(verdicts == expected, verdicts)
     reasons, slowest = summary.split("Most expensive tests:")
