@@ -10,9 +10,7 @@
 #include "proto/record.h"
 
 #define RULE(name, tier, organization_tier, form, size_max)                                    \
-    {                                                                                          \
-        name, sizeof(name) - 1, TIER_##tier, TIER_##organization_tier, FIELD_##form, size_max  \
-    }
+    { name, sizeof(name) - 1, TIER_##tier, TIER_##organization_tier, FIELD_##form, size_max }
 #define X(name, exported, shown, inherited, single, validated, ...)                            \
     FIELD_IF_##validated(RULE(name, __VA_ARGS__), )
 static const struct field_rule rules[] = { FIELD_TABLE(X) };

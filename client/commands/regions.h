@@ -6,10 +6,7 @@
 #include "client/output/table.h"
 
 /* The last column of a table of chapters.  It appears only if a chapter has a region. */
-#define REGION_COLUMN                                                                          \
-    {                                                                                          \
-        "REGION", "region", NULL, COLUMN_IF_USED, 4                                            \
-    }
+#define REGION_COLUMN { "REGION", "region", NULL, COLUMN_IF_USED, 4 }
 
 /* Check the option --by in `args`, and remove it, because the daemon always sends subtotals.
  * Report an error if its value is wrong, or if the command is about `one_chapter`. */

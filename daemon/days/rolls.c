@@ -299,7 +299,7 @@ static enum status put_blocks(struct node *node, int32_t date, const struct draw
 
 enum status rolls_freeze(struct node *node, struct tally_record *record)
 {
-    uint8_t(*roots)[HASH_SIZE];
+    uint8_t (*roots)[HASH_SIZE];
     struct drawn *list;
     size_t size = 0;
     enum status status = NO_MEMORY;
@@ -423,7 +423,7 @@ enum status rolls_prove(struct node *node, const struct tally *tally, const uint
                         struct roll_line *out)
 {
     const size_t blocks = blocks_of(kinds_sum(tally->active));
-    uint8_t(*roots)[HASH_SIZE] = calloc(blocks + 1, sizeof *roots);
+    uint8_t (*roots)[HASH_SIZE] = calloc(blocks + 1, sizeof *roots);
     struct roll_block block;
     enum status status = roots == NULL ? NO_MEMORY : OK;
 

@@ -22,7 +22,7 @@ struct voters {
         uint32_t number; /* from 1; 0: not listed */
         enum member_kind kind;
         size_t home; /* the participant in whose row the person is counted and billed */
-    } * list;
+    } *list;
     size_t count, capacity;
     size_t hq; /* its index among the participants */
     uint32_t listed;

@@ -127,7 +127,7 @@ bool member_index_exact_number(const struct slice values[TIERS_ALL], uint8_t out
 
 #define FOR_KINDS(by, kinds)                                                                   \
     for (enum member_key by = 0; (by) < MEMBER_KEYS; (by)++)                                   \
-        if ((kinds)&MEMBER_KEY(by))
+        if ((kinds) & MEMBER_KEY(by))
 
 /* Add the keys that these values have, and take their kinds out of the set. */
 static enum status add_keys(struct member_index *index, const struct slice values[TIERS_ALL],

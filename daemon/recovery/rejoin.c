@@ -53,7 +53,7 @@ struct rejoin {
 
 static enum status remember(struct rejoin *rejoin, const uint8_t id[ID_SIZE])
 {
-    uint8_t(*grown)[ID_SIZE] =
+    uint8_t (*grown)[ID_SIZE] =
         array_grow(rejoin->ids, sizeof *grown, rejoin->count, &rejoin->capacity, 256);
 
     if (grown == NULL)

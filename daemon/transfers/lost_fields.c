@@ -118,9 +118,8 @@ static bool is_requested(struct node *node, const struct change *departure,
     memcpy(out_view->old.member, here.member, ID_SIZE);
     out_view->old.without = without;
     return out_view->old.state == TRANSFER_NONE && out_view->new.state == TRANSFER_TAKEN &&
-           out_view->is_at_new &&
-           !out_view->other_revoked &&trail_is_member(node, &here, &is_member) == OK &&
-           !is_member;
+           out_view->is_at_new && !out_view->other_revoked &&
+           trail_is_member(node, &here, &is_member) == OK && !is_member;
 }
 
 void lost_fields_note_departure(struct node *node, const struct change *departure)

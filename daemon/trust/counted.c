@@ -27,9 +27,8 @@ enum counted_as counted_as(const struct node *node, uint32_t feed)
 
 const char *counted_as_name(enum counted_as as)
 {
-    static const char *const names[] = {
-        [COUNTED_AS_GROUP] = "group", [COUNTED_AS_REVOKED] = "revoked"
-    };
+    static const char *const names[] = { [COUNTED_AS_GROUP] = "group",
+                                         [COUNTED_AS_REVOKED] = "revoked" };
 
     return names[as];
 }

@@ -39,7 +39,7 @@ _Static_assert(MANY > PERSONS_TURN_MAX + PERSONS_SLICE, "two slices, and what th
 static void ask_many_of_few(struct hq *hq)
 {
     struct member *members = calloc(MANY, sizeof *members);
-    char(*emails)[32] = calloc(MANY, sizeof *emails);
+    char (*emails)[32] = calloc(MANY, sizeof *emails);
 
     assert_non_null(members);
     assert_non_null(emails);

@@ -10,10 +10,7 @@
 
 #include <sys/socket.h>
 
-#define BYTES(text)                                                                            \
-    {                                                                                          \
-        (const uint8_t *)(text), sizeof(text) - 1                                              \
-    }
+#define BYTES(text) { (const uint8_t *)(text), sizeof(text) - 1 }
 #define MUTATIONS 300
 #define MUTATED_SIZE 700
 

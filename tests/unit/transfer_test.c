@@ -178,28 +178,24 @@ static struct transfer_view transfer_view_of(enum transfer_state old, enum trans
                  .seq = 9,
                  .asked_ms = 1000,
                  .dissolved = { how & DISSOLVED ? 'b' : '\0' } },
-        .new = { .state = new, .answers = how &UNANSWERED ? 8 : 9 },
-        .is_at_old = how &AT_OLD,
-        .is_at_new = how &AT_NEW,
+        .new = { .state = new, .answers = how & UNANSWERED ? 8 : 9 },
+        .is_at_old = how & AT_OLD,
+        .is_at_new = how & AT_NEW,
         .key_fits = !(how & REKEYED),
         .other_current = !(how & STALE),
-        .other_revoked = how &REVOKED,
-        .other_seq = how &BEHIND ? 3 : 9,
-        .damaged = how &DAMAGED,
-        .day_is_near = how &MIDNIGHT,
-        .now_ms = how &WEEKS ? TRANSFER_REFUSAL_SHOWN_S * 1000
-                             : 1000 + TRANSFER_HEARD_MS + !!(how & LATE),
+        .other_revoked = how & REVOKED,
+        .other_seq = how & BEHIND ? 3 : 9,
+        .damaged = how & DAMAGED,
+        .day_is_near = how & MIDNIGHT,
+        .now_ms = how & WEEKS ? TRANSFER_REFUSAL_SHOWN_S * 1000
+                              : 1000 + TRANSFER_HEARD_MS + !!(how & LATE),
     };
 }
 
 #define OLD(old, new, how, step)                                                               \
-    {                                                                                          \
-        transfer_next_at_old, TRANSFER_##old, TRANSFER_##new, how, STEP_##step                 \
-    }
+    { transfer_next_at_old, TRANSFER_##old, TRANSFER_##new, how, STEP_##step }
 #define NEW(old, new, how, step)                                                               \
-    {                                                                                          \
-        transfer_next_at_new, TRANSFER_##old, TRANSFER_##new, how, STEP_##step                 \
-    }
+    { transfer_next_at_new, TRANSFER_##old, TRANSFER_##new, how, STEP_##step }
 
 static void test_steps(void **state)
 {
@@ -261,9 +257,9 @@ static void test_steps(void **state)
 
         if (rows[i].next(&view) != rows[i].step)
             fail_msg("row %zu: step %d", i, (int)rows[i].next(&view));
-        assert_int_equal(transfer_waits(&view),
-                         rows[i].new == TRANSFER_NONE &&rows[i].old != TRANSFER_REFUSED &&
-                             !(rows[i].how & AT_NEW));
+        assert_int_equal(transfer_waits(&view), rows[i].new == TRANSFER_NONE &&
+                                                    rows[i].old != TRANSFER_REFUSED &&
+                                                    !(rows[i].how & AT_NEW));
     }
 }
 

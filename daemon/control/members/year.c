@@ -26,9 +26,9 @@ static void write_day(struct mp_writer *writer, const char *key, int32_t day)
     value_write_key_string(writer, key, day == 0 ? NULL : year_day_format(day, text));
 }
 
-static const char *const fees[] = {
-    [FEE_UNSET] = "none", [FEE_HQ] = "hq", [FEE_CHAPTER] = "chapter"
-};
+static const char *const fees[] = { [FEE_UNSET] = "none",
+                                    [FEE_HQ] = "hq",
+                                    [FEE_CHAPTER] = "chapter" };
 
 static const char *origin_of(int32_t own, struct year year)
 {

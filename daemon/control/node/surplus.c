@@ -41,9 +41,9 @@ static void write_text_of(struct mp_writer *writer, const struct change *row, co
 
 static enum status list_one(void *context, const struct surplus_item *item)
 {
-    static const char *const here[] = {
-        [SURPLUS_GONE] = "gone", [SURPLUS_REMOVED] = "removed", [SURPLUS_OTHER] = "other"
-    };
+    static const char *const here[] = { [SURPLUS_GONE] = "gone",
+                                        [SURPLUS_REMOVED] = "removed",
+                                        [SURPLUS_OTHER] = "other" };
     struct listing *listing = context;
     struct mp_writer *writer = &listing->list;
     const char *type = record_type_name(item->row->type);

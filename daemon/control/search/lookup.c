@@ -24,9 +24,9 @@ enum status lookup_by_id(struct node *node, uint32_t feed, const uint8_t id[ID_S
                             &out->change, true);
 }
 
-static const enum member_key own_keys[TRAIT_COUNT] = {
-    [TRAIT_EXTERNAL_ID] = BY_NUMBER, [TRAIT_EMAIL] = BY_ADDRESS, [TRAIT_NAME] = BY_NAME
-};
+static const enum member_key own_keys[TRAIT_COUNT] = { [TRAIT_EXTERNAL_ID] = BY_NUMBER,
+                                                       [TRAIT_EMAIL] = BY_ADDRESS,
+                                                       [TRAIT_NAME] = BY_NAME };
 
 static enum status await_own(struct request *request)
 {

@@ -163,14 +163,8 @@ static void check(const char *field, const struct list_case *cases, size_t count
         (void)state;                                                                           \
         check(field, cases, sizeof cases / sizeof cases[0]);                                   \
     } while (0)
-#define CASE(text, result, ...)                                                                \
-    {                                                                                          \
-        .list = text, .expected = result, __VA_ARGS__                                          \
-    }
-#define PLAIN(text, result)                                                                    \
-    {                                                                                          \
-        .list = (text), .expected = (result)                                                   \
-    }
+#define CASE(text, result, ...) { .list = text, .expected = result, __VA_ARGS__ }
+#define PLAIN(text, result) { .list = (text), .expected = (result) }
 #define EXPORT_ID "0190b5f0-0000-7000-8000-000000000001"
 
 static void test_consent(void **state)

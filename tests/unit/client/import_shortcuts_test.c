@@ -204,8 +204,8 @@ static void test_requests_in_order_of_id(void **state)
     (void)state;
     memset(name, 'x', sizeof name);
     for (uint64_t line = 1; line <= LINES; line++) {
-        const uint8_t id[ID_SIZE] = { (uint8_t)(rank_of(line) >> 8), [15] = (uint8_t)rank_of(
-                                                                         line) };
+        const uint8_t id[ID_SIZE] = { (uint8_t)(rank_of(line) >> 8),
+                                      [15] = (uint8_t)rank_of(line) };
 
         plan.changes[0].text = slice_of(name, name_size_of(line));
         assert_int_equal(requests_add(&requests, line, REQUEST_ADD, line % 100 == 0 ? NULL : id,
