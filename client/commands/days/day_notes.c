@@ -126,7 +126,6 @@ json_t *day_members(const json_t *figures)
 
 void day_print_members(const json_t *figures, const char *where)
 {
-    const bool once = json_object_get(figures, "members") != NULL; /* not an older daemon */
     json_auto_t *kinds = day_members(figures);
     char parts[NOTE_SIZE] = "";
 
@@ -139,9 +138,8 @@ void day_print_members(const json_t *figures, const char *where)
                  json_plural(kinds, "organizations", "organization", "organizations"),
                  json_count(kinds, "affiliates"),
                  json_plural(kinds, "affiliates", "affiliate", "affiliates"));
-    print_line("%lld %s%s%s", json_count(figures, once ? "members" : "memberships"),
-               once ? json_plural(figures, "members", "member", "members") : "memberships",
-               where, parts);
+    print_line("%lld %s%s%s", json_count(figures, "members"),
+               json_plural(figures, "members", "member", "members"), where, parts);
 }
 
 void day_note_elsewhere(const struct options *options, const json_t *rows)

@@ -239,8 +239,6 @@ static enum exit_code ask(struct session *session, const char *command, json_t *
 
     if (code != EXIT_OK)
         return code;
-    if (detail == BY_REGION && !regions_are_sent(options, day))
-        return EXIT_FAILED;
     day_fetch_labels(session, day);
     if (strcmp(command, "days.declare") == 0 && json_flag(day, "large_rates"))
         report_warning(options,

@@ -45,17 +45,9 @@ static enum exit_code print_rows(const struct options *options, const json_t *du
     const json_t *rows = json_object_get(dues, "rows");
     CLEANUP(table_free)
     struct table *table = table_new_for(options, columns, COUNT_OF(columns), rows);
-    char count[24];
 
     JSON_FOR_EACH (row, rows) {
         table_row_of(table, row);
-        /* An older daemon gives the numbers of members only as the items. */
-        for (size_t kind = 0; kind < 3 && json_object_get(row, "individuals") == NULL; kind++) {
-            (void)snprintf(
-                count, sizeof count, "%lld",
-                json_count(json_array_get(json_object_get(row, "items"), kind), "count"));
-            table_cell(table, columns[1 + kind].key, count);
-        }
         add_amount(table, row, json_text(dues, "currency"));
     }
     return table_print(table);
@@ -177,8 +169,6 @@ static enum exit_code run_dues(struct session *session, struct arguments argumen
         json_set_text(arguments.args, "chapter", arguments.words[1]);
     if ((code = session_request(session, "dues", arguments.args, &dues)) != EXIT_OK)
         return code;
-    if (by_region && !regions_are_sent(options, dues))
-        return EXIT_FAILED;
     if (options->form == OUTPUT_JSON) {
         print_json(stdout, dues);
         return EXIT_OK;

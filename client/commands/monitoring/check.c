@@ -257,9 +257,8 @@ static void look(struct check *check, const json_t *status)
     measure(check, "current", (json_int_t)current, "");
     measure(check, "store", json_count(counters, "store_used_bytes"), "B");
     (void)snprintf(text, sizeof text, "%s is %s, %zu of %zu %s %s current",
-                   json_text(node, "chapter"), json_text_or(node, "state_detail", "state"),
-                   heard, open, words_plural(open, "feed", "feeds"),
-                   words_plural(heard, "is", "are"));
+                   json_text(node, "chapter"), json_text(node, "state_detail"), heard, open,
+                   words_plural(open, "feed", "feeds"), words_plural(heard, "is", "are"));
     find(check, STATE_OK, text, "");
     look_backup(check, json_object_get(node, "backup"));
 }

@@ -156,7 +156,7 @@ static json_t *clean(const char *key, const json_t *value)
 
 /* --- collecting the report ------------------------------------------------------------- */
 
-/* Return the cleaned reply, or null if the request fails, for example with an older daemon. */
+/* Return the cleaned reply, or null if the request fails. */
 static json_t *ask(struct session *session, const char *command, const char *chapter)
 {
     json_t *args = json_object();
