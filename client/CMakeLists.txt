@@ -52,13 +52,6 @@ add_dependencies(chapterctl pages)
 target_sources(chapterctl PRIVATE ${guides_dir}/guide.html)
 install(DIRECTORY ${guides_dir} DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd)
 
-# The description of the HTTP API is compiled into chapterctl, so it always matches the program.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS web/api/openapi.json)
-file(READ web/api/openapi.json openapi HEX)
-string(REGEX REPLACE "(..)" "0x\\1,\n" openapi "${openapi}")
-file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/generated/client/web/api/openapi_bytes.h
-    CONTENT "${openapi}")
-
 # The web UI's entry in the desktop menu.
 configure_file(desktop/chapterd.desktop.in chapterd.desktop @ONLY)
 configure_file(desktop/open-page ${PROJECT_BINARY_DIR}/share/chapterd/open-page COPYONLY)

@@ -5,24 +5,6 @@ if(NOT PQ_FOUND)
     return()
 endif()
 
-# Embed the SQL scripts in schema/ as arrays, because C limits the length of string literals.
-function(script_as_array name out)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS schema/${name}.sql)
-    file(READ schema/${name}.sql digits HEX)
-    string(REGEX REPLACE "(..)" "'\\\\x\\1'," bytes ${digits})
-    set(${out} "(const char[]){${bytes}0}" PARENT_SCOPE)
-endfunction()
-foreach(version 1 2 3 4 5 6 7 8 9)
-    script_as_array(${version} array)
-    string(APPEND versions "${array},\n")
-endforeach()
-script_as_array(rights rights)
-file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/generated/client/pg/scripts.h @ONLY CONTENT
-"/* scripts.h - generated from client/pg/schema. */
-static const char *const versions[] = { @versions@ };
-static const char *const rights = @rights@;
-")
-
 file(GLOB sources CONFIGURE_DEPENDS *.c)
 add_executable(chapterd-pg ${sources})
 find_package(Threads REQUIRED)

@@ -9,8 +9,42 @@
 
 #include "client/pg/complete.h"
 #include "client/pg/derived.h"
-#include "client/pg/scripts.h"
 #include "client/pg/sql.h"
+
+/* Each script is a string.  Its type is unsigned because some are not ASCII.
+ * The word __TIME__ here makes ccache notice a change to an embedded file. */
+static const unsigned char *const versions[] = {
+    (const unsigned char[]){
+#embed "schema/1.sql" suffix(, 0)
+    },
+    (const unsigned char[]){
+#embed "schema/2.sql" suffix(, 0)
+    },
+    (const unsigned char[]){
+#embed "schema/3.sql" suffix(, 0)
+    },
+    (const unsigned char[]){
+#embed "schema/4.sql" suffix(, 0)
+    },
+    (const unsigned char[]){
+#embed "schema/5.sql" suffix(, 0)
+    },
+    (const unsigned char[]){
+#embed "schema/6.sql" suffix(, 0)
+    },
+    (const unsigned char[]){
+#embed "schema/7.sql" suffix(, 0)
+    },
+    (const unsigned char[]){
+#embed "schema/8.sql" suffix(, 0)
+    },
+    (const unsigned char[]){
+#embed "schema/9.sql" suffix(, 0)
+    },
+};
+static const unsigned char rights[] = {
+#embed "schema/rights.sql" suffix(, 0)
+};
 
 #define VERSION ((unsigned)COUNT_OF(versions))
 #define LOCKS "1667785072" /* "chap": the first half of our advisory locks' keys */
@@ -197,7 +231,7 @@ static bool migrate(struct pg *pg, const struct about *about)
         !sql_script(pg, "SET LOCAL citus.multi_shard_modify_mode = sequential"))
         return false;
     for (unsigned version = about->version; version < VERSION; version++)
-        if (!run_script(pg, versions[version]))
+        if (!run_script(pg, (const char *)versions[version]))
             return false;
     /* The rows have changed, so the statistics must follow.  A new database has neither. */
     return about->version == VERSION || about->version == 0 ||
@@ -212,7 +246,7 @@ bool schema_init(struct pg *pg, unsigned *out_from, unsigned *out_to)
     if (!sql_end(pg, sql_begin(pg, "") &&
                          sql_script(pg, "SELECT pg_advisory_xact_lock(" LOCKS ", 2)") &&
                          find_about(pg, true, &about) && migrate(pg, &about) &&
-                         sql_script(pg, rights) &&
+                         sql_script(pg, (const char *)rights) &&
                          sql_script(pg, "UPDATE chapterd.about SET signed_off = false") &&
                          (!about.left || complete_set(pg, COMPLETE_LOADING))))
         return false;
