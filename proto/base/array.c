@@ -2,21 +2,22 @@
 /* array.c - Double the capacity of a full array. */
 #include "proto/base/array.h"
 
-#include <stdint.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 
 void *array_grow(void *items, size_t item_size, size_t count, size_t *capacity,
                  size_t first_capacity)
 {
-    const size_t added = *capacity == 0 ? first_capacity : *capacity;
+    size_t grown, size;
 
     if (count < *capacity)
         return items;
-    if (added > SIZE_MAX / item_size - *capacity)
+    if (ckd_add(&grown, *capacity, *capacity == 0 ? first_capacity : *capacity) ||
+        ckd_mul(&size, grown, item_size))
         return NULL;
     /* The simulator can make realloc() fail, but not reallocarray(). */
-    items = realloc(items, (*capacity + added) * item_size);
+    items = realloc(items, size);
     if (items != NULL)
-        *capacity += added;
+        *capacity = grown;
     return items;
 }

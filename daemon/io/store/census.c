@@ -12,6 +12,7 @@
 #include "daemon/io/store/pack.h"
 #include "daemon/io/store/table.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 #define COUNTER_KEY_SIZE (4 + CENSUS_KEY_SIZE)
@@ -42,7 +43,6 @@ enum status store_census_add(struct store_txn *txn, uint32_t generation,
 {
     uint8_t buffer[COUNTER_KEY_SIZE];
     const struct slice counter = counter_key(buffer, generation, key, CENSUS_KEY_SIZE);
-    const uint64_t size = delta < 0 ? 0 - (uint64_t)delta : (uint64_t)delta;
     uint8_t bytes[8];
     struct packer packer = { bytes };
     struct slice value;
@@ -53,9 +53,8 @@ enum status store_census_add(struct store_txn *txn, uint32_t generation,
         status = count_decode(value, &count);
     if (status != OK && status != NOT_FOUND)
         return status;
-    if (delta < 0 ? count < size : UINT64_MAX - count < size)
+    if (ckd_add(&count, count, delta))
         return STORE_DAMAGED; /* the counter would underflow or overflow */
-    count = delta < 0 ? count - size : count + size;
     if (count == 0)
         return table_delete(txn, TABLE_CENSUS, counter);
     pack_u64(&packer, count);
