@@ -139,7 +139,7 @@ static void offer(const struct typed *typed, struct slice lead, struct slice wor
 
 static void offer_text(const struct typed *typed, const char *word, const char *summary)
 {
-    offer(typed, slice_of(NULL, 0), slice_of_text(word), summary);
+    offer(typed, slice_of_text(""), slice_of_text(word), summary);
 }
 
 /* Suggest chapter codes, or nothing if the daemon does not answer quickly. */
@@ -277,7 +277,7 @@ static void offer_globals(const struct typed *typed)
             offer_value(typed, part.option, slice_of(part.option.data, part.option.size + 1),
                         part.value);
         else
-            offer(typed, slice_of(NULL, 0), part.option, rows[i].summary);
+            offer(typed, slice_of_text(""), part.option, rows[i].summary);
     }
 }
 
@@ -292,7 +292,7 @@ static void offer_options(const struct typed *typed, const char *usage, int firs
         for (int i = first; i < typed->count - 1 && !given; i++)
             given = slice_is_text(part.option, typed->words[i]);
         if (!given)
-            offer(typed, slice_of(NULL, 0), part.option, "");
+            offer(typed, slice_of_text(""), part.option, "");
     }
     offer_globals(typed);
     offer_text(typed, "--help", "");
@@ -305,7 +305,7 @@ static bool offer_place(const struct typed *typed, const char *usage, int place)
 
     while (usage_next(&usage, &part))
         if (part.option.size == 0 && (place-- == 0 || usage_repeats(part.value))) {
-            offer_value(typed, part.option, slice_of(NULL, 0), part.value);
+            offer_value(typed, part.option, slice_of_text(""), part.value);
             return true;
         }
     return false;
@@ -329,7 +329,7 @@ static void offer_arguments(const struct typed *typed, const struct command *com
             only_words = true;
         else if (find_option(command->usage, word, &part) && takes_next(&part, word) &&
                  ++i == last) {
-            offer_value(typed, part.option, slice_of(NULL, 0), part.value);
+            offer_value(typed, part.option, slice_of_text(""), part.value);
             return;
         }
     }
@@ -401,7 +401,7 @@ static void offer_all(struct options options, int argc, char **argv)
     if (at == 1 && last == 1)
         offer_text(&typed, "all", "");
     if (line.unfinished != NULL && find_global(line.unfinished, &part))
-        offer_value(&typed, part.option, slice_of(NULL, 0), part.value);
+        offer_value(&typed, part.option, slice_of_text(""), part.value);
     else if (at < line.named)
         offer_after(&typed, at);
     else if (partial(&typed)[0] == '-')
