@@ -10,6 +10,7 @@ import sys
 import tempfile
 
 from federation import BIN, SLOW, Failed, Federation, check, main
+from skips import skip
 
 SOURCE = os.path.realpath(os.path.join(os.path.dirname(__file__), "..", ".."))
 BUILD = os.environ.get("CHAPTERD_BUILD") or os.path.join(BIN, "..")
@@ -62,6 +63,19 @@ def repository(folder):
     return folder
 
 
+def other_languages():
+    """Yield commands that compile older C and C++.  The library is C23, but its header is not."""
+    compiler = [os.environ.get("CC") or "cc", *os.environ.get("CFLAGS", "").split(), "-O1",
+                "-pedantic-errors", "-Wall", "-Wextra", "-Werror"]
+    for standard in "c99", "c11":
+        yield [*compiler, "-std=" + standard]
+    if subprocess.run([compiler[0], "-xc++", "-E", os.devnull], capture_output=True).returncode:
+        skip("the compiler has no C++")
+        return
+    for standard in "c++11", "c++23":
+        yield [*compiler, "-std=" + standard, "-xc++", "-fno-exceptions"]
+
+
 def installed(folder, node):
     prefix = os.path.join(folder, "prefix")
     run("cmake", "--install", BUILD, "--prefix", prefix, "--component", "dev")
@@ -71,11 +85,9 @@ def installed(folder, node):
     flags = run("pkg-config", "--cflags", "--libs", "chapterd-client",
                 env={"PKG_CONFIG_PATH": found[0]}).split()
     program = os.path.join(folder, "counts")
-    # The library is C23, but its header must not need that.
-    run(os.environ.get("CC") or "cc", *os.environ.get("CFLAGS", "").split(),
-        "-std=c11", "-pedantic-errors",
-        os.path.join(EXAMPLES, "counts.c"), "-o", program, *flags)
-    check(counts(program, node) == "3 members", "built with pkg-config")
+    for compiler in other_languages():
+        run(*compiler, os.path.join(EXAMPLES, "counts.c"), "-o", program, *flags)
+        check(counts(program, node) == "3 members", "built with pkg-config and %s" % compiler)
     program = build_project(os.path.join(folder, "found"), "find_package(chapterd 0.1 REQUIRED)",
                             {"CMAKE_PREFIX_PATH": prefix})
     check(counts(program, node) == "3 members", "built with find_package")
