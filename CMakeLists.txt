@@ -1,8 +1,14 @@
 # SPDX-License-Identifier: MPL-2.0
-# The project targets CMake 4.4 and GCC 16.  It must also build with the tools of a bare Debian 12,
-# which are CMake 3.25 and GCC 12.
-cmake_minimum_required(VERSION 3.25...4.4)
+cmake_minimum_required(VERSION 4.4)
 project(chapterd VERSION 2.0.0 LANGUAGES C)
+
+if((CMAKE_C_COMPILER_ID STREQUAL GNU AND CMAKE_C_COMPILER_VERSION VERSION_LESS 16) OR
+   (CMAKE_C_COMPILER_ID STREQUAL Clang AND CMAKE_C_COMPILER_VERSION VERSION_LESS 22))
+    message(FATAL_ERROR "chapterd needs GCC 16 or clang 22, but ${CMAKE_C_COMPILER} is version "
+        "${CMAKE_C_COMPILER_VERSION}.  Name a newer compiler in the environment variable CC, and run "
+        "cmake again with --fresh.  To get one, see \"Get the build tools\" in "
+        "${PROJECT_SOURCE_DIR}/daemon/doc/tutorial.md.")
+endif()
 
 option(CHAPTERD_WERROR "Treat warnings as errors (continuous integration)" OFF)
 if(PROJECT_IS_TOP_LEVEL)

@@ -13,6 +13,8 @@ from pathlib import Path
 from federation import SLOW, check, main
 
 ROOT = Path(__file__).resolve().parents[2]
+COMPILER = shutil.which(os.environ.get("CC") or "cc")
+NEEDS = "chapterd needs GCC 16 or clang 22"
 # Each library's pkg-config module, and a header that belongs to it.
 HEADERS = {"libzmq": "zmq.h", "libczmq": "czmq.h", "libsodium": "sodium.h", "libzstd": "zstd.h",
            "jansson": "jansson.h", "libzip": "zip.h", "zlib": "zlib.h", "libidn2": "idn2.h",
@@ -40,7 +42,8 @@ def run(folder, *command, **variables):
     done = subprocess.run(
         command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
         text=True, timeout=300 * SLOW,
-        env={"PATH": os.environ["PATH"], "PKG_CONFIG_LIBDIR": str(folder / "pc"), **variables})
+        env={"PATH": os.environ["PATH"], "CC": COMPILER, "PKG_CONFIG_LIBDIR": str(folder / "pc"),
+             **variables})
     return done.returncode == 0, done.stdout
 
 
@@ -86,18 +89,74 @@ def test_lmdb_1_is_refused():
             check(ok == suits and (ok or "has %d.%d.%d" % version in output), output)
 
 
+def link_sources(folder):
+    (folder / "sources").mkdir()
+    for entry in ROOT.iterdir():
+        if entry.name != "build":
+            (folder / "sources" / entry.name).symlink_to(entry)
+
+
+def put_script(path, text):
+    write(path, "#!/bin/sh\n%s\n" % text)
+    path.chmod(0o755)
+    return path
+
+
+def old_compilers(folder):
+    """Yield the name and the path of stand-ins for the newest compilers that are too old."""
+    for name, macros in (("GCC 15", "-U__clang__ -U__GNUC__ -D__GNUC__=15"),
+                         ("clang 21", "-D__clang__=1 -D__clang_major__=21 -D__clang_minor__=0 "
+                                      "-D__clang_patchlevel__=0")):
+        yield name, put_script(folder / name.replace(" ", "-"),
+                               'exec %s -w %s "$@"' % (COMPILER, macros))
+
+
+def test_cmake_refuses_an_old_compiler():
+    """A project that builds only the client library gets the same message."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        write(folder / "outside/CMakeLists.txt", "cmake_minimum_required(VERSION 3.22)\n"
+              'project(outside C)\nadd_subdirectory("%s" chapterd)\n' % ROOT)
+        for old, compiler in old_compilers(folder):
+            for sources in (ROOT, folder / "outside"):
+                shutil.rmtree(folder / "build", ignore_errors=True)
+                ok, output = run(folder, "cmake", "-S", sources, "-B", folder / "build",
+                                 CC=compiler)
+                words = " ".join(output.split())
+                check(not ok and words.count("CMake Error") == 1 and NEEDS in words and
+                      "is version %s." % old.split()[1] in words, output)
+
+
+def test_both_commands_refuse_old_tools_before_they_install():
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        link_sources(folder)
+        for program in ("dpkg", "apt-get", "npm"):
+            put_script(folder / "bin" / program, "touch %s/used; exit 1" % folder)
+        put_script(folder / "old/cmake", "echo cmake version 4.3.4")
+        path = "%s/bin:%s" % (folder, os.environ["PATH"])
+        cases = [("is %s," % old, {"CC": cc, "PATH": path}) for old, cc in old_compilers(folder)]
+        cases.append(("absent is missing", {"CC": "absent", "PATH": path}))
+        cases.append(("cmake is 4.3.4", {"PATH": "%s/old:%s" % (folder, path)}))
+        for text, variables in cases:
+            for script in ("demo", "run"):
+                ok, output = run(folder, folder / "sources/tests" / script, **variables)
+                check(not ok and output.count(NEEDS) == 1 and text in output, output)
+        check(not (folder / "used").exists() and not (folder / "sources/build/release").exists(),
+              "something was installed or built")
+
+
 def test_both_commands_go_on_without_dpkg():
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         provide(folder, [])
         (folder / "bin").mkdir()
-        for program in Path("/usr/bin").iterdir():
-            if not program.name.startswith(("dpkg", "apt", "sudo", "npm")):
-                (folder / "bin" / program.name).symlink_to(program)
-        (folder / "sources").mkdir()
-        for entry in ROOT.iterdir():
-            if entry.name != "build":
-                (folder / "sources" / entry.name).symlink_to(entry)
+        programs = {program.name: program for program in Path("/usr/bin").iterdir()}
+        programs["cmake"] = shutil.which("cmake")
+        for program, path in programs.items():
+            if not program.startswith(("dpkg", "apt", "sudo", "npm")):
+                (folder / "bin" / program).symlink_to(path)
+        link_sources(folder)
         for script in ("demo", "run"):
             shutil.rmtree(folder / "sources/build", ignore_errors=True)
             ok, output = run(folder, folder / "sources/tests" / script, PATH=str(folder / "bin"))
@@ -157,4 +216,6 @@ def test_each_library_in_a_place_of_its_own():
 if __name__ == "__main__":
     main(test_a_plain_build_needs_no_cmocka_and_no_lmdb_pc,
          test_minizip_is_not_needed_and_does_not_hide_libzip, test_lmdb_1_is_refused,
+         test_cmake_refuses_an_old_compiler,
+         test_both_commands_refuse_old_tools_before_they_install,
          test_both_commands_go_on_without_dpkg, test_each_library_in_a_place_of_its_own)
