@@ -2,13 +2,11 @@
 /* expected.c - Compare expected values with a member's fields in all tiers.  A missing field
  * equals an empty one. */
 #include "daemon/gate/expected.h"
-#include "daemon/gate/mirror_mark.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/turn/state.h"
 #include "proto/base/mp_fields.h"
 #include "proto/members/life.h"
-#include "proto/members/mirrored.h"
 
 /* Read a value that is text, nil or missing.  Return false for any other type. */
 static bool read_text(struct slice raw, struct slice *out_text)
@@ -37,9 +35,6 @@ static bool field_holds(struct node *node, struct slice name, struct slice raw,
     if (!read_text(raw, &text))
         return fields_fail(result, INVALID, name, "the expected value must be text or null");
     (void)read_text(history_field(old, name), &result->found);
-    if (result->found.size == 0 && text.size != 0 && slice_is_text(name, MIRRORED_OLD_FIELD) &&
-        mirror_mark_has_alias(node))
-        result->found = history_text(old, MIRRORED_FIELD);
     if (life_is(text) && slice_is_text(name, "expires"))
         result->found = life_end(result->found, history_text(old, LIFE_FIELD));
     result->conflict = !slice_equal(result->found, text);

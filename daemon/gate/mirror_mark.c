@@ -118,49 +118,6 @@ bool mirror_mark_is_in_force(struct node *node)
             list_source_age_s(node, time_s) < NEXT_LIST_MAX_S);
 }
 
-bool mirror_mark_has_alias(struct node *node)
-{
-    struct self *self = node->self;
-    enum old_values found;
-
-    if (self->mark_alias == MARK_ALIAS_UNCHECKED && !self->has_old_marks &&
-        turn_read(node) != NULL && find_old_values(node, &found) == OK)
-        self->mark_alias = found == OLD_NONE ? MARK_ALIAS_FREE : MARK_ALIAS_TAKEN;
-    return self->mark_alias == MARK_ALIAS_FREE;
-}
-
-/* Check whether a program has sent the alias as it was shown: together with the mark, or in a
- * member's whole record.  A node without a mirrored list has shown none. */
-static bool repeats_alias(struct node *node, const struct write_op *op, struct slice alias)
-{
-    struct slice mark = SLICE_NONE;
-    struct slice list;
-
-    if (policy_of(op)->facts == FACTS_RESTORED || op->source == FROM_MERGE)
-        return false;
-    if (!mp_map_get_text(op->fields, MIRRORED_FIELD, &mark) &&
-        (op->source == FROM_RESENT || op->source == FROM_PUT_RESENT))
-        mark = fields_edit(&node->batch->scratch, MIRRORED_FIELD).old;
-    return slice_equal(alias, mark) &&
-           store_get_meta(&node->turn->txn, META_MIRROR_FIELDS, &list) == OK &&
-           mirror_mark_has_alias(node);
-}
-
-/* Keep a repeated alias from being stored.  Any other new value is a user's own field, which
- * ends the alias.  The write may be refused or be a trial, so the members are read again. */
-static void drop_alias(struct node *node, const struct write_op *op)
-{
-    struct write_scratch *scratch = &node->batch->scratch;
-    const struct field_edit alias = fields_edit(scratch, MIRRORED_OLD_FIELD);
-
-    if (alias.text.size == 0 || alias.old.size != 0)
-        return;
-    if (repeats_alias(node, op, alias.text))
-        fields_revert(scratch, MIRRORED_OLD_FIELD);
-    else if (node->self->mark_alias == MARK_ALIAS_FREE)
-        node->self->mark_alias = MARK_ALIAS_UNCHECKED;
-}
-
 bool mirror_mark_refuses_mail(struct node *node)
 {
     return slice_is_text(fields_edit(&node->batch->scratch, mirror_mark_field(node)).old,
@@ -179,7 +136,6 @@ bool mirror_mark_apply(struct node *node, const struct write_op *op,
     const struct field_edit mark = fields_edit(scratch, field);
 
     _Static_assert(sizeof yes == 3 + 2 && sizeof no_mail == 0x11 + 2, "MessagePack sizes");
-    drop_alias(node, op);
     if (policy->facts == FACTS_RESTORED ||
         (policy->facts != FACTS_MIRRORED && mark.text.size == 0))
         return true;

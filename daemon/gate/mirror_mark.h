@@ -2,8 +2,7 @@
 /* mirror_mark.h - Mark the members whom a mirrored list has had (proto/members/mirrored.h).
  *
  * A node that already has marks under the old name keeps that name, because its history and its
- * programs refer to it.  On every other node, "mirrored" is a custom field.  While no member
- * has that field, programs are shown the mark under this alias too. */
+ * programs refer to it.  On every other node, "mirrored" is a custom field. */
 #ifndef CHAPTERD_GATE_MIRROR_MARK_H
 #define CHAPTERD_GATE_MIRROR_MARK_H
 
@@ -16,8 +15,6 @@ const char *mirror_mark_field(const struct node *node);
 bool mirror_mark_has_source(const struct node *node);
 /* Check whether another mirrored list is expected, from that source or from a script. */
 bool mirror_mark_is_in_force(struct node *node);
-/* Check whether the old name is free to be an alias.  The first call reads every member. */
-bool mirror_mark_has_alias(struct node *node);
 /* Check whether only the list had unsubscribed the member in the scratch area. */
 bool mirror_mark_refuses_mail(struct node *node);
 /* Update that member's mark.  Return false after a refusal. */

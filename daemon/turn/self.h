@@ -24,8 +24,6 @@ struct self {
     bool is_hq;
     uint64_t upgraded_s; /* when the node left the versions before 1.2.0; 0: it never ran one */
     bool has_old_marks;  /* see gate/mirror_mark.h */
-    /* The remembered result of mirror_mark_has_alias(). */
-    enum { MARK_ALIAS_UNCHECKED, MARK_ALIAS_FREE, MARK_ALIAS_TAKEN } mark_alias;
     char listen[ADDRESS_SIZE];
     char advertise[ADDRESS_SIZE];
     char hq_address[ADDRESS_SIZE]; /* the address at which HQ last answered */

@@ -11,8 +11,6 @@
 #define MIRRORED_FIELD FIELD_INTERNAL_PREFIX "mirrored"
 /* The name on a node that has marks from a version before 1.1.0. */
 #define MIRRORED_OLD_FIELD "mirrored"
-/* A reply has this key if its members have the old name only as an alias for programs. */
-#define MIRRORED_ALIAS_KEY "mirror_alias"
 /* The member has been in the list, and is removed when the list no longer has them. */
 #define MIRRORED_YES "yes"
 /* The same, and only the list has set mail=no, so the list can also take that back. */
@@ -20,7 +18,7 @@
 
 /* What daemon/gate/origin.h has noted.  "members.list" shows it under this key. */
 #define ORIGIN_KEY FIELD_INTERNAL_PREFIX "origin"
-/* Older importers do not know ORIGIN_RECOVERED, so it shows as ORIGIN_OUTSIDE with this key. */
+/* ORIGIN_RECOVERED shows as ORIGIN_OUTSIDE, together with this key. */
 #define RECOVERED_KEY FIELD_INTERNAL_PREFIX "recovered"
 enum member_origin {
     ORIGIN_UNNOTED,

@@ -4,13 +4,12 @@
 import json
 import pathlib
 
-from api import Api, api_of, equal, new_token
-from applying import linked, sign_up
+from api import api_of, equal
 from dated import Dated
 from erase_reach_test import when_done
 from federation import MENDED, Federation, check, main, wait_until
 from import_classes_test import codes, give, listed, stored
-from mirror_test import mirror, named, roster, text_of
+from mirror_test import roster, text_of
 from page_server import page_of
 from restores import alarm, go_back, recover, save
 
@@ -130,52 +129,6 @@ def test_a_known_list_gains_only_dates():
               [[None, "no", "no"], [None] * 3, [None, "2026-03-04", None]])
 
 
-def marks(node, api):
-    """Return what each way of reading the members has under the name "mirrored"."""
-    members = node.json("members", "list", "--chapter", node.code)
-    readings = [members, node.json("export"), api.get("/members", chapter=node.code)["members"],
-                [node.json("members", "show", member["id"]) for member in members],
-                [api.get("/members/" + member["id"]) for member in members]]
-    found = [sorted((x["name"], x["mirrored"]) for x in reading if "mirrored" in x)
-             for reading in readings]
-    check(all(one == found[0] for one in found), found)
-    return [value for _, value in found[0]]
-
-
-def test_the_mark_of_a_mirror():
-    with Federation() as f, page_of(fr := f.join("fr")) as page:
-        api = Api(page, new_token(fr, "crm", "write"))
-        rows = roster(3)
-        mirror(fr, rows)
-        linked(fr, sign_up(f.hq, rows[2]["name"], "fr", email=rows[2]["email"]), hq_link="home")
-        by_hand = fr.add(name="Hanne Decker")["id"]
-        equal(marks(fr, api), ["yes"] * 3)
-        for row in rows:
-            path = "/members/" + named(fr, row["name"])["id"]
-            read = api.get(path)
-            answer = api.expect(200, "PATCH", path, read)
-            equal(answer["member"], read)
-            check('"mirrored"' not in str(answer.get("warnings")), answer)
-            api.expect(200, "PATCH", path, {name: read[name] for name in read if ":" not in name})
-        fr.ctl("members", "edit", read["id"], "phone=555 0101", "--expect", "mirrored=yes")
-        api.expect(201, "POST", "/members",
-                   {"name": "A Copy", "mirrored": "yes", "chapterd:mirrored": "yes"})
-        equal(marks(fr, api), ["yes"] * 3)
-        for text in fr.ctl("export")[1], fr.ctl("members", "show", read["id"])[1]:
-            equal(text.count("mirrored"), 1)
-
-        # Only a value that is really stored takes the name.
-        mirror(fr, [{**row, "mirrored": "weekly"} for row in rows], "--dry-run")
-        equal(marks(fr, api), ["yes"] * 3)
-        fr.ctl("members", "edit", by_hand, "mirrored=yes")
-        equal(marks(fr, api), ["yes"])
-        fr.kill()
-        fr.start()
-        fr.ctl("members", "edit", read["id"], "mirrored=yes")
-        equal(marks(fr, api), ["yes"] * 2)
-        equal(fr.ctl("export")[1].count("mirrored"), 2)
-
-
 def test_the_settings_take_no_members_place():
     """Under a small limit they do, because a year's tallies need the reserve."""
     with Federation() as f:
@@ -189,4 +142,4 @@ def test_the_settings_take_no_members_place():
 if __name__ == "__main__":
     main(test_the_newest_backup_of_a_day, test_the_alarms_of_a_restore, test_an_empty_status,
          test_an_unattended_list_keeps_its_consents, test_a_known_list_gains_only_dates,
-         test_the_mark_of_a_mirror, test_the_settings_take_no_members_place)
+         test_the_settings_take_no_members_place)

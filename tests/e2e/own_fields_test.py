@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """A user's own field keeps working although a feature that is not in use has the same name."""
 
-from api import add, equal
+from api import add, api_of, equal
 from applying import becomes, linked, record
 from classes_test import import_text, is_refused
 from federation import BIN, Federation, check, main
@@ -62,6 +62,22 @@ def test_a_mirror_has_its_own_mark():
         equal(hq.ctl("export")[1], exported)
 
 
+def test_the_mark_has_one_name():
+    with Federation() as f, api_of(hq := f.hq) as api:
+        mirror(hq, roster(1))
+        listed, = hq.json("members", "list")
+        path = "/members/" + listed["id"]
+        saved = api.expect(200, "PATCH", path, api.get(path))
+        for member in (listed, *hq.json("export"), hq.json("members", "show", listed["id"]),
+                       *api.get("/members")["members"], saved["member"],
+                       api.get("/changes")["changes"][-1]["member"]):
+            equal([name for name in member if "mirror" in name], ["chapterd:mirrored"])
+        is_refused(hq, "expected value", "members", "edit", listed["id"], "city=Lyon",
+                   "--expect", "mirrored=yes")
+        saved = api.expect(200, "PATCH", path, {**api.get(path), "mirrored": "yes"})
+        equal(saved["member"]["mirrored"], "yes")
+
+
 def test_marks_under_the_old_name_hold():
     former = former_programs(OLDEST)
     if former is None:
@@ -87,4 +103,4 @@ def test_marks_under_the_old_name_hold():
 
 if __name__ == "__main__":
     main(test_custom_until_the_feature_is_used, test_a_mirror_has_its_own_mark,
-         test_marks_under_the_old_name_hold)
+         test_the_mark_has_one_name, test_marks_under_the_old_name_hold)

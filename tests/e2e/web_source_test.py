@@ -66,7 +66,7 @@ def check_mirrored_pages(node, browser, listed, other, removed):
     check_offers(browser, "main", ["Renew", "Remove"], [])
     browser.open("member/" + listed)
     browser.sees(".mirror", NOTE)
-    check("mirrored" not in browser.sees("main").text.lower(), "the page shows the mark's alias")
+    check("mirrored" not in browser.sees("main").text.lower(), "the page shows the mark")
     browser.press("More actions")
     check_offers(browser, "main", ["Erase", "Transfer"], ["Renew", "Remove"])
     browser.press("Edit")

@@ -15,7 +15,6 @@
 #include "client/session/warnings.h"
 #include "proto/fields.h"
 #include "proto/members/application.h"
-#include "proto/members/mirrored.h"
 #include "proto/record.h"
 
 #define LAPSE_SECONDS_EXTRA 60
@@ -32,8 +31,6 @@ static enum exit_code get_member(struct session *session, const char *id, json_t
 
     if (code == EXIT_OK)
         *out_member = json_incref(json_object_get(result, "member"));
-    if (json_flag(result, MIRRORED_ALIAS_KEY) && session_options(session)->form != OUTPUT_JSON)
-        (void)json_object_del(json_object_get(result, "member"), MIRRORED_OLD_FIELD);
     if (json_flag(result, "revoked"))
         report_warning(session_options(session),
                        "HQ has revoked %s, so this member is not counted and gets no mail.",

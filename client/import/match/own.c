@@ -8,9 +8,7 @@
 #include "client/output/json.h"
 #include "client/output/progress.h"
 #include "client/output/report.h"
-#include "proto/base/mp_fields.h"
 #include "proto/base/text_key.h"
-#include "proto/members/mirrored.h"
 #include "proto/record.h"
 
 #define CURSOR_SIZE 64
@@ -150,40 +148,16 @@ static enum exit_code ask(struct walk *walk)
     return session_send_raw(walk->session, "members.list", mp_writer_bytes(&writer));
 }
 
-static enum exit_code visit_without_alias(struct walk *walk, struct slice member)
-{
-    CLEANUP(mp_writer_done) struct mp_writer writer = { 0 };
-    struct mp_fields field = mp_fields_of_validated(member, SIZE_MAX, SIZE_MAX);
-
-    mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);
-    const size_t map = mp_map_begin(&writer);
-    while (mp_fields_next(&field)) {
-        if (slice_is_text(field.name, MIRRORED_OLD_FIELD))
-            continue;
-        mp_write_str(&writer, field.name);
-        mp_write_raw(&writer, field.raw);
-    }
-    mp_map_end(&writer, map);
-    return writer.status == OK ? walk->visit(walk->context, mp_writer_bytes(&writer))
-                               : own_malformed(walk->session);
-}
-
 static enum exit_code visit_members(struct walk *walk, struct slice page)
 {
-    const bool drops_alias =
-        !walk->own->keeps_alias && mp_map_get(page, MIRRORED_ALIAS_KEY).size != 0;
     enum exit_code exit_code = EXIT_OK;
     struct mp_reader reader;
     size_t count;
 
     mp_reader_init_validated(&reader, mp_map_get(page, "members"));
     count = mp_read_array(&reader, SIZE_MAX);
-    for (size_t i = 0; i < count && exit_code == EXIT_OK; i++) {
-        const struct slice member = mp_read_raw(&reader, SIZE_MAX);
-
-        exit_code = drops_alias ? visit_without_alias(walk, member)
-                                : walk->visit(walk->context, member);
-    }
+    for (size_t i = 0; i < count && exit_code == EXIT_OK; i++)
+        exit_code = walk->visit(walk->context, mp_read_raw(&reader, SIZE_MAX));
     if (exit_code == EXIT_OK && reader.status != OK)
         exit_code = own_malformed(walk->session);
     walk->done += count;

@@ -21,7 +21,6 @@ struct own_chapter {
     bool revoked;        /* HQ has revoked the chapter `code` */
     bool lacks_names;    /* HQ lacks some changes in tier hq of the chapter `code` */
     bool chapter_view;   /* set by the caller: list linked members as layers.h describes */
-    bool keeps_alias;    /* set by the caller: see MIRRORED_ALIAS_KEY */
     bool other;          /* `code` is not this node's chapter */
 };
 /* Describe this node's chapter if code is NULL.  Only HQ may name another chapter, because

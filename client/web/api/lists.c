@@ -10,7 +10,6 @@
 #include "client/base/time.h"
 #include "client/output/json.h"
 #include "client/session/json_mp.h"
-#include "proto/members/mirrored.h"
 
 #define LIMIT_DEFAULT 100
 #define WAIT_SECONDS_MAX 50 /* proxies often give up after 60 */
@@ -58,7 +57,6 @@ void api_list_members(struct api_call *call)
             json_object_set_new(call->args, "limit", json_integer(left)) != 0)
             return;
     } while (left > 0 && json_is_string(json_object_get(all, "cursor")));
-    (void)json_object_del(all, MIRRORED_ALIAS_KEY);
     reply_json(call->out, 200, json_incref(all));
 }
 

@@ -11,7 +11,6 @@
 #include "client/import/typed_value.h"
 #include "client/output/json.h"
 #include "client/session/warnings.h"
-#include "proto/members/mirrored.h"
 
 #define SEPARATORS ", \t\""
 
@@ -144,8 +143,6 @@ static void add_warnings(struct session *session, json_t *fields, json_t *result
     /* The daemon has not stored these as custom fields. */
     (void)json_object_del(fields, "chapter");
     (void)json_object_del(fields, "seq");
-    if (json_has_text(fields, MIRRORED_OLD_FIELD, json_text(fields, MIRRORED_FIELD)))
-        (void)json_object_del(fields, MIRRORED_OLD_FIELD);
     warnings_report_fields(session, &(struct options){ .listener = &listener },
                            json_text(result, "id"), fields);
     for (size_t i = 0; i < json_array_size(cleared); i++) {

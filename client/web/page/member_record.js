@@ -10,16 +10,8 @@ const ERASURE_LOOK_MS = 10000;
 
 const isNotFound = (error) => error.status === "NOT_FOUND";
 
-/* The old name of a mirror's mark is only for programs. */
-function withoutAlias(reply) {
-    if (reply.mirror_alias) {
-        delete reply.member.mirrored;
-    }
-    return reply;
-}
-
 /* Return {member, revoked}, or {} if there is no such member. */
-export const lookUp = (id) => ask("members.get", { id }).then(withoutAlias, (error) => isNotFound(error) ? {} : Promise.reject(error));
+export const lookUp = (id) => ask("members.get", { id }).catch((error) => isNotFound(error) ? {} : Promise.reject(error));
 
 /* Join all pages of the person's history, as `chapterctl members history --json` does.  Return null
  * if nothing is held. */

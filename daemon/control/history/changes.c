@@ -76,7 +76,7 @@ static void add_item(struct page *page, const char *op, const char *chapter,
     }
     if (member != NULL) {
         mp_write_text(writer, "member");
-        (void)record_view_write_aliased(member, writer);
+        record_view_write_member(member, writer);
     }
     mp_write_key_text(writer, "op", op);
     if (member != NULL && member->feed->replica.revoked)

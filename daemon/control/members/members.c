@@ -10,7 +10,6 @@
 #include "daemon/records/today.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
-#include "proto/members/mirrored.h"
 
 #include <string.h>
 
@@ -191,8 +190,7 @@ enum status control_members_get(struct request *request, struct mp_writer *write
     if (record_view_link_note(&view) != LINK_NOTE_NONE)
         mp_write_key_text(writer, "link_note", link_note_name(record_view_link_note(&view)));
     mp_write_text(writer, "member");
-    if (record_view_write_aliased(&view, writer))
-        mp_write_key_bool(writer, MIRRORED_ALIAS_KEY, true);
+    record_view_write_member(&view, writer);
     if (view.feed->replica.revoked)
         mp_write_key_bool(writer, "revoked", true);
     value_write_key_date(writer, "today", today_by_clock());

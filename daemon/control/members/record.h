@@ -47,10 +47,7 @@ void record_view_gather(struct record_view *view);
 bool field_view_text(const struct field_view *field, struct slice *out_text);
 /* Write the map of a member, as specified in proto/CONTROL.md. */
 void record_view_write_member(struct record_view *view, struct mp_writer *writer);
-/* Do the same, and add the alias of a mirror's mark.  Return whether the member has got one. */
-bool record_view_write_aliased(struct record_view *view, struct mp_writer *writer);
-/* Write a member without an alias, and a linked one in the chapter's view
- * (proto/members/layers.h). */
+/* Do the same, but show a linked member in the chapter's view (proto/members/layers.h). */
 void record_view_write_own(struct record_view *view, struct mp_writer *writer);
 
 /* What only the hidden fields tell about one of this chapter's linked members. */

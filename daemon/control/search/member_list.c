@@ -25,7 +25,6 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/members/mirrored.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -231,7 +230,6 @@ struct page {
     bool by_id;
     struct list_place after; /* the last row examined; zero at the start of a feed */
     bool indexed;            /* the search index is up to date */
-    bool has_alias;
     bool incomplete; /* changes are known to be missing */
     struct record_view view;
 };
@@ -273,7 +271,7 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
     if (ARGUMENT(page->request, own)->flag)
         record_view_write_own(&page->view, page->rows);
     else
-        page->has_alias |= record_view_write_aliased(&page->view, page->rows);
+        record_view_write_member(&page->view, page->rows);
     page->count++;
     return page->rows->status;
 }
@@ -457,8 +455,6 @@ static void write_page(struct mp_writer *writer, const struct page *page, uint32
     mp_write_text(writer, "members");
     mp_write_array(writer, page->count);
     mp_write_part(writer, page->rows);
-    if (page->has_alias)
-        mp_write_key_bool(writer, MIRRORED_ALIAS_KEY, true);
     if (page->like != NULL) {
         import_candidates_write_others(page->like, writer);
         mp_write_key_uint(writer, "reached", page->after.seq);
