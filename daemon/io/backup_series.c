@@ -74,37 +74,26 @@ bool backup_series_has(const struct backup_series *series, const char *path,
 }
 
 /* Find the newest file before a time.  Return its time, or 0 if there is none. */
-static uint64_t find_before(const struct backup_series *series, DIR *directory, uint64_t end_s)
+static uint64_t find_named(const struct backup_series *series, enum naming naming,
+                           DIR *directory, uint64_t end_s)
 {
     const struct dirent *entry;
     uint64_t time_s, found_s = 0;
 
     rewinddir(directory);
     while ((entry = readdir(directory)) != NULL)
-        if (time_of(series, BY_TIME, entry->d_name, &time_s) && time_s < end_s &&
+        if (time_of(series, naming, entry->d_name, &time_s) && time_s < end_s &&
             time_s > found_s)
             found_s = time_s;
     return found_s;
 }
 
-/* --- the names of the days ---------------------------------------------------------------- */
-
-/* A file that has only its day's name is from a version before 1.5.0, or has lost its other
- * name.  Give it the time of midnight, so that it is rotated instead of replaced. */
-static void adopt_day_files(const struct backup_series *series, DIR *directory)
+static uint64_t find_before(const struct backup_series *series, DIR *directory, uint64_t end_s)
 {
-    char day[BACKUP_PATH_SIZE], timed[BACKUP_PATH_SIZE];
-    const struct dirent *entry;
-    struct stat file;
-    uint64_t time_s;
-
-    rewinddir(directory);
-    while ((entry = readdir(directory)) != NULL)
-        if (time_of(series, BY_DAY, entry->d_name, &time_s) &&
-            path_of(series, BY_DAY, time_s, day) && lstat(day, &file) == 0 &&
-            file.st_nlink == 1 && path_of(series, BY_TIME, time_s, timed))
-            (void)!backup_give_name(day, timed);
+    return find_named(series, BY_TIME, directory, end_s);
 }
+
+/* --- files that are named by their day ---------------------------------------------------- */
 
 static bool is_same_file(const char *path, const char *other)
 {
@@ -113,24 +102,26 @@ static bool is_same_file(const char *path, const char *other)
     return lstat(path, &one) == 0 && lstat(other, &two) == 0 && one.st_ino == two.st_ino;
 }
 
-/* Give each day's name to its newest file, by way of the unused name `spare`.  This is a hard
- * link, because tar and rsync would save a symbolic one without the data.  Return false if such
- * a name may still hold another file. */
-static bool link_days(const struct backup_series *series, DIR *directory, const char *spare)
+/* Remove a name without a time if it is only a second name of that day's newest file.  Give any
+ * other such file the time of midnight, so that it is rotated like the rest. */
+static void adopt_day_file(const struct backup_series *series, DIR *directory, uint64_t day_s)
 {
     char day[BACKUP_PATH_SIZE], timed[BACKUP_PATH_SIZE];
-    bool complete = true;
+    const uint64_t newest_s = find_before(series, directory, day_s + DATE_SECONDS);
 
-    for (uint64_t time_s = find_before(series, directory, UINT64_MAX); time_s != 0;
-         time_s = find_before(series, directory, time_s - time_s % DATE_SECONDS)) {
-        if (!path_of(series, BY_TIME, time_s, timed) || !path_of(series, BY_DAY, time_s, day) ||
-            is_same_file(timed, day))
-            continue;
-        if (link(timed, spare) != 0 || rename(spare, day) != 0)
-            complete &= unlink(day) == 0 || errno == ENOENT;
-        (void)unlink(spare);
-    }
-    return complete;
+    if (!path_of(series, BY_DAY, day_s, day))
+        return;
+    if (path_of(series, BY_TIME, newest_s, timed) && is_same_file(day, timed))
+        (void)unlink(day);
+    else if (path_of(series, BY_TIME, day_s, timed))
+        (void)!backup_give_name(day, timed);
+}
+
+static void adopt_day_files(const struct backup_series *series, DIR *directory)
+{
+    for (uint64_t day_s = find_named(series, BY_DAY, directory, UINT64_MAX); day_s != 0;
+         day_s = find_named(series, BY_DAY, directory, day_s))
+        adopt_day_file(series, directory, day_s);
 }
 
 /* --- rotation ----------------------------------------------------------------------------- */
@@ -153,22 +144,23 @@ static void keep_between(struct backup_series *series, DIR *directory, uint64_t 
     }
 }
 
-/* Check whether a kept file is from the same period as `time_s`: the same second or day. */
-static bool is_kept(const struct backup_series *series, uint64_t time_s, uint64_t period_s)
+static bool is_kept(const struct backup_series *series, uint64_t time_s)
 {
     for (size_t i = 0; i < series->kept_count; i++)
-        if (series->kept_s[i] / period_s == time_s / period_s)
+        if (series->kept_s[i] == time_s)
             return true;
-    return series->time_s / period_s == time_s / period_s;
+    return series->time_s == time_s;
 }
 
-static bool must_go(const struct backup_series *series, const char *name)
+/* A file that could not be adopted may hold an erased person, whatever else of its day is kept.
+ * It may also be the only backup, so it stays until there is a new one. */
+static bool must_go(const struct backup_series *series, const char *name, bool has_new)
 {
     uint64_t time_s;
 
     if (time_of(series, BY_TIME, name, &time_s))
-        return !is_kept(series, time_s, 1);
-    return time_of(series, BY_DAY, name, &time_s) && !is_kept(series, time_s, DATE_SECONDS);
+        return !is_kept(series, time_s);
+    return has_new && time_of(series, BY_DAY, name, &time_s);
 }
 
 /* Files from the future count separately, because their date or today's is wrong.  Return
@@ -178,6 +170,7 @@ static bool rotate(struct backup_series *series, DIR *directory, size_t newest,
 {
     const struct dirent *entry;
     const uint64_t time_s = series->time_s;
+    const bool has_new = find_before(series, directory, time_s + 1) == time_s;
     bool complete = true;
 
     series->kept_count = 0;
@@ -186,7 +179,8 @@ static bool rotate(struct backup_series *series, DIR *directory, size_t newest,
                  newest);
     rewinddir(directory);
     while ((entry = readdir(directory)) != NULL)
-        if (must_go(series, entry->d_name) && unlinkat(dirfd(directory), entry->d_name, 0) != 0)
+        if (must_go(series, entry->d_name, has_new) &&
+            unlinkat(dirfd(directory), entry->d_name, 0) != 0)
             complete = false;
     return complete;
 }
@@ -213,7 +207,6 @@ enum status backup_series_write(struct backup_series *series, struct store *stor
     (void)unlink(fresh);
     if (place_free_bytes(series->directory) < series->room_bytes)
         (void)rotate(series, directory, 1, 0);
-    (void)link_days(series, directory, fresh);
     if (!backup_series_path(series, path))
         status = TOO_LARGE;
     else if (place_free_bytes(series->directory) >= series->room_bytes &&
@@ -222,7 +215,6 @@ enum status backup_series_write(struct backup_series *series, struct store *stor
              (status = file_sync_parent(path)) == OK && series->newest != 0)
         series->rotated = rotate(series, directory, series->newest, series->outdated_s);
     (void)unlink(fresh);
-    series->rotated &= link_days(series, directory, fresh);
     (void)closedir(directory);
     return status;
 }
@@ -232,5 +224,5 @@ bool backup_series_dropped(const struct backup_series *series, const char *path)
     uint64_t time_s;
 
     return series->rotated && backup_series_has(series, path, &time_s) &&
-           !is_kept(series, time_s, 1);
+           !is_kept(series, time_s);
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* backup_series.h - Name, write and rotate the backups for which the caller gives no file name.
  *
- * A file is named PREFIX + YYYY-MM-DDTHHMMSS + ".backup".  The newest one of each day also has
- * the name without the time, which is the only one before 1.5.0.  Files with other names are
- * never touched.  turn/backup.c calls this in the backup's thread. */
+ * A file is named PREFIX + YYYY-MM-DDTHHMMSS + ".backup".  Releases up to 1.9.0 have also left
+ * names without the time, which the next backup replaces.  Files with other names are never
+ * touched.  turn/backup.c calls this in the backup's thread. */
 #ifndef CHAPTERD_BACKUP_SERIES_H
 #define CHAPTERD_BACKUP_SERIES_H
 

@@ -3,6 +3,7 @@
 
 import json
 import os
+import pathlib
 import shutil
 import struct
 import subprocess
@@ -278,14 +279,14 @@ def test_backups_without_a_file_name():
         def back_up():
             path = hq.json("backup")["file"]
             check(os.path.dirname(path) == folder and hq.ask("backup.place")["file"] == path, path)
-            return sorted(x[22:27] for x in os.listdir(folder) if "T" in x)
+            return sorted(x[22:27] for x in os.listdir(folder) if x.startswith("auto-"))
 
         def reported():
             remains = hq.ask("members.erase", id=member)["remains"]
             return [x["text"] for x in remains if x["kind"] == "backup"]
 
         check([len(back_up()) for _ in range(3)] == [1, 2, 3], "a backup has replaced another")
-        first = os.path.join(folder, min(x for x in os.listdir(folder) if "T" in x))
+        first = os.path.join(folder, min(os.listdir(folder)))
         os.rename(first, first[:-14] + ".backup")  # as older versions name it
         check(os.stat(folder).st_mode & 0o777 == 0o700, "the folder is private")
         named = os.path.join(folder, "hq-2031-06-02.backup")
@@ -299,7 +300,7 @@ def test_backups_without_a_file_name():
 
         check(len(reported()) == 5, "an erasure lists the files that exist: %s" % reported())
         wait_until(lambda: hq.ask("members.erase", id=member)["done"], MENDED, "the erasure")
-        check(automatic(hq) and len(os.listdir(folder)) == 4 and os.path.exists(named),
+        check(automatic(hq) and len(os.listdir(folder)) == 3 and os.path.exists(named),
               os.listdir(folder))
         wait_until(lambda: len(reported()) == 2, MENDED, "only the named backups are listed")
 
@@ -314,7 +315,44 @@ def test_backups_without_a_file_name():
         check("backup-failed" not in str(hq.status()["notices"]), "the notice stays")
 
 
+def test_backups_that_are_named_by_their_day():
+    """Releases up to 1.9.0 leave such names.  They go, but no backup goes before its turn."""
+    with Dated(begins="2031-06-02 08:00") as f:
+        hq = f.hq
+        folder = pathlib.Path(hq.dir, "backups")
+        member = hq.add(name="Quirin Vogel")["id"]
+
+        def back_up():
+            """Return the new file, and the name of its day."""
+            path = hq.json("backup")["file"]
+            return pathlib.Path(path), pathlib.Path(path[:-14] + ".backup")
+
+        def names():
+            return sorted(path.name[22:30] for path in folder.iterdir())
+
+        only, day = back_up()
+        content = only.read_bytes()
+        os.link(only.rename(day), os.path.join(f.dir, "snapshot"))
+        pass_to(f, "2031-06-03 08:00")
+        newest, day = back_up()
+        check(names() == ["06-02T00", "06-03T08"], names())
+        check(min(folder.iterdir()).read_bytes() == content, "the only backup is lost")
+
+        os.link(newest, day)
+        back_up()
+        check(names() == ["06-02T00", "06-03T08", "06-03T08"], names())
+
+        # A copy of the folder has separate files, and the name of midnight may be taken.
+        hq.ask("members.erase", id=member)
+        wait_until(lambda: hq.ask("members.erase", id=member)["done"], MENDED, "the erasure")
+        check(b"Quirin" in content, "the test cannot see the person")
+        day.write_bytes(content)
+        day.with_name(day.stem + "T000000.backup").write_bytes(content)
+        pass_to(f, "2031-06-03 12:00")
+        check(b"Quirin" not in back_up()[0].read_bytes() and names() == ["06-03T12"], names())
+
+
 if __name__ == "__main__":
     main(test_when_a_backup_is_due, test_a_restore_and_a_wrong_clock,
          test_a_backup_from_the_future, test_a_backup_that_cannot_be_recorded, test_file_copies,
-         test_backups_without_a_file_name)
+         test_backups_without_a_file_name, test_backups_that_are_named_by_their_day)

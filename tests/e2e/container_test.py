@@ -305,7 +305,7 @@ def test_move_in_and_back_up():
         wait_until(lambda: c.json("status")["node"]["state"] == "ok", HEARD, "fr has recovered")
         for _ in range(2):
             c.skip_five_minutes()
-        dates = [path.name.partition("T")[0] for path in backups.glob("auto-fr-*T*.backup")]
+        dates = [path.name.partition("T")[0] for path in backups.glob("auto-fr-*.backup")]
         check(dates and len(dates) == len(set(dates)), "not one backup a day: %s" % dates)
         backup = c.json("status")["node"]["backup"]
         check(backup["place"] == "same-disk" and backup["away"]["time"] is None, backup)

@@ -14,44 +14,6 @@ from page_server import page_of
 from restores import alarm, go_back, recover, save
 
 
-def names_by_day(folder):
-    """Return the time in the other name of each file that has only a date in its name."""
-    times = {path.stat().st_ino: path.stem[-6:-2] for path in folder.glob("auto-*T*.backup")}
-    return {path.stem[-5:]: times.get(path.lstat().st_ino)
-            for path in folder.glob("auto-*-??.backup")}
-
-
-def test_the_newest_backup_of_a_day():
-    with Dated(begins="2031-06-01 06:00") as f:
-        fr = f.join("fr")
-        folder = pathlib.Path(fr.dir, "backups")
-        member = fr.add(name="Quirin Vogel")["id"]
-
-        def back_up(moment):
-            f.pass_to("2031-06-%s:30" % moment)
-            return pathlib.Path(fr.json("backup")["file"])
-
-        # A version before 1.5.0 has left this file.  It is the first of its day, so it stays.
-        first = back_up("01 08:00")
-        old = first.read_bytes()
-        first.unlink()
-        back_up("01 09:00")
-        equal(names_by_day(folder), {"06-01": "0900"})
-        equal([path.read_bytes() == old for path in folder.glob("*T000000.backup")], [True])
-
-        for moment in "02 08:00", "02 09:00", "02 10:00":
-            back_up(moment)
-        equal(names_by_day(folder), {"06-01": "0000", "06-02": "1000"})
-        for moment in "03 08:00", "04 08:00":
-            back_up(moment)
-        equal(names_by_day(folder), {"06-02": "1000", "06-03": "0800", "06-04": "0800"})
-
-        when_done(fr, member)
-        back_up("04 12:00")
-        equal(names_by_day(folder), {"06-04": "1200"})
-        equal([b"Quirin" in path.read_bytes() for path in folder.iterdir()], [False, False])
-
-
 def aliases(node, level="alarms"):
     return {x["code"]: (x["alias_of"], x["values"].get("count"))
             for x in node.json("status")[level] if "alias_of" in x}
@@ -140,6 +102,6 @@ def test_the_settings_take_no_members_place():
 
 
 if __name__ == "__main__":
-    main(test_the_newest_backup_of_a_day, test_the_alarms_of_a_restore, test_an_empty_status,
+    main(test_the_alarms_of_a_restore, test_an_empty_status,
          test_an_unattended_list_keeps_its_consents, test_a_known_list_gains_only_dates,
          test_the_settings_take_no_members_place)

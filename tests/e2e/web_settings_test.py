@@ -25,7 +25,7 @@ def check_backup(node, browser):
     browser.press("Backups on this computer", "details:not([open]) summary")
     browser.sees("#backup", "Last backup: ")
     browser.sees("#backup h3", "No copy somewhere else")
-    name, = (name for name in os.listdir(folder) if "T" in name)
+    name, = os.listdir(folder)
     browser.sees("#backup code", os.path.join(folder, name))
     check(not browser.all("#backup .trouble"), "the failure is no longer shown")
     restored = os.path.join(node.federation.dir, "restored")

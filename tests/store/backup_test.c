@@ -344,17 +344,13 @@ static size_t add_at(const struct place *place, uint64_t hour, bool has_room)
                                     .newest = BACKUP_SERIES_KEPT_AT_HQ,
                                     .room_bytes = has_room ? 0 : UINT64_MAX };
     CLEANUP(globfree) glob_t found = { 0 };
-    CLEANUP(globfree) glob_t names = { 0 };
     uint64_t size;
 
     (void)snprintf(series.directory, sizeof series.directory, "%s", place->dir);
     assert_status(backup_series_write(&series, place->store, &identity, &header, &size),
                   has_room ? OK : NO_SPACE);
     (void)snprintf(path, sizeof path, "%s/auto-*", place->dir);
-    assert_int_equal(glob(path, 0, NULL, &names), 0);
-    (void)snprintf(path, sizeof path, "%s/auto-*T*", place->dir);
     assert_int_equal(glob(path, 0, NULL, &found), 0);
-    assert_in_range(names.gl_pathc - found.gl_pathc, 1, BACKUP_SERIES_KEPT + 1); /* the days */
     return found.gl_pathc;
 }
 
@@ -369,6 +365,18 @@ static void a_series_is_bounded(void **state)
     assert_int_equal(add_at(place, 0, true), 27);   /* a clock that went back deletes none */
     assert_int_equal(add_at(place, 120, false), 4); /* three days, and the newest */
     assert_int_equal(add_at(place, 200, false), 4);
+}
+
+static void a_full_disk_keeps_a_file_without_a_time(void **state)
+{
+    struct place *place = *state;
+
+    assert_ok(store_commit_turn(&place->txn));
+    assert_int_equal(add_at(place, 0, true), 1);
+    (void)snprintf(path, sizeof path, "%s/auto-2027-01-01.backup", place->dir);
+    close(creat(path, 0600)); /* its midnight is taken */
+    assert_int_equal(add_at(place, 1, false), 2);
+    assert_int_equal(add_at(place, 2, true), 2);
 }
 
 int main(void)
@@ -386,6 +394,8 @@ int main(void)
         BACKUP(no_store),
         BACKUP(without_links),
         cmocka_unit_test_setup_teardown(a_series_is_bounded, place_make, place_free),
+        cmocka_unit_test_setup_teardown(a_full_disk_keeps_a_file_without_a_time, place_make,
+                                        place_free),
         BACKUP(has_its_name_once_it_is_whole),
         cmocka_unit_test_setup_teardown(nobody_reads_along, place_make, place_free),
     };
