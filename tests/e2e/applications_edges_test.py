@@ -275,7 +275,9 @@ def test_undo():
         made = [approve(de, at_hq) for at_hq in (anna, old)]
         for at_hq in (anna, old):
             becomes(hq, at_hq, home="de")
-        edits = hq.ask("import.edits", since=0)["edits"]
+        edits = [x for member in (anna, old)
+                 for x in hq.ask("members.history", id=member)["changes"]
+                 if x["op"] == "edit" and not x["automatic"] and not x["import"]]
         check(edits == [], edits)
         undo_import(hq)
         check([(m["id"], m["applies_to"]) for m in members(hq)] == [(old, "none")], members(hq))

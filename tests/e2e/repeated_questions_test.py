@@ -13,7 +13,7 @@ LIKE = {"email": "M7@example.org", "external_id": "8", "name": "Müller 9", "pho
 
 
 def answers(node: Node, ids: list[str]) -> list[Any]:
-    return [node.ask("members.removed"), node.ask("import.edits", since=0),
+    return [node.ask("members.removed"),
             *(node.ask("members.history", id=member)["changes"] for member in ids),
             *(node.ask("members.list", chapter=node.code, like={key: [text]})[part]
               for key, text in {**LIKE, "id": ids[-1]}.items()

@@ -442,11 +442,9 @@ static void test_later_pages_of_removed_members_read_little(void **state)
 
 /* --- small questions ---------------------------------------------------------------------- */
 
-enum question { HISTORY, REMOVED, FINISHED, EDITS, LOG, LIKE, QUESTIONS };
-static const char *const commands[QUESTIONS] = {
-    "members.history", "members.removed", "transfers.finished", "import.edits", "log",
-    "members.list"
-};
+enum question { HISTORY, REMOVED, FINISHED, LOG, LIKE, QUESTIONS };
+static const char *const commands[QUESTIONS] = { "members.history", "members.removed",
+                                                 "transfers.finished", "log", "members.list" };
 
 static uint64_t ask_about(struct hq *hq, enum question question, unsigned member)
 {
@@ -459,8 +457,6 @@ static uint64_t ask_about(struct hq *hq, enum question question, unsigned member
     mp_write_map(&writer, question != REMOVED && question != FINISHED);
     if (question == HISTORY || question == LOG)
         mp_write_key_text(&writer, question == LOG ? "member" : "id", text);
-    if (question == EDITS)
-        mp_write_key_uint(&writer, "since", member % 2 == 0 ? 0 : clock_wall_s() - member);
     if (question == LIKE) {
         mp_write_text(&writer, "like");
         mp_write_map(&writer, 1);

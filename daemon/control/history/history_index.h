@@ -29,7 +29,6 @@ enum history_reader {
     READER_MEMBER,
     READER_REMOVED,
     READER_TRANSFERS,
-    READER_EDITS,
     READER_TOMBSTONES,
     READER_COUNT
 };
