@@ -3,7 +3,9 @@
 
 import json
 import os
+import pathlib
 
+from api import equal
 from dry_run_test import check_outcome
 from federation import BIN, Federation, check, main
 from list_server import ListServer, runs
@@ -158,6 +160,31 @@ def test_classes():
         check_consent_copy(f.hq, page)
 
 
+def test_an_unattended_list_stores_a_consent_once():
+    """A copy that members already have follows the list, as `mail` does."""
+    def by_script(node, text):
+        give(node, text)
+
+    def by_mirror(node, text):
+        path = pathlib.Path(node.federation.dir, "source.csv")
+        path.write_text(text)
+        node.ctl("source", "set", path, "--mode", "mirror")
+        node.ctl("source", "run")
+
+    for send in by_script, by_mirror:
+        with Federation() as f:
+            def consents(*rows):
+                send(f.hq, listed("Newsletter,Opted out", *rows))
+                return [stored(f.hq, field) for field in ("mail", "Newsletter", "Opted out")]
+
+            nothing = [None] * 3
+            equal(consents("yes,", "yes,", "no,"), [[None, None, "no"], nothing, nothing])
+            equal(consents("yes,", "yes,2026-03-04", "no,"), [[None, "no", "no"], nothing, nothing])
+            f.hq.ctl("members", "edit", stored(f.hq, "id")[0], "Newsletter=yes")
+            equal(consents("no,", "yes,2026-03-04", "no,"),
+                  [["no"] * 3, ["no", "yes", "no"], nothing])
+
+
 def test_a_source_does_not_wait_for_classes():
     with Federation() as f, ListServer() as server:
         f.hq.ctl("classes", "set", "student=no-vote")
@@ -172,4 +199,5 @@ def test_a_source_does_not_wait_for_classes():
 
 
 if __name__ == "__main__":
-    main(test_classes, test_a_source_does_not_wait_for_classes)
+    main(test_classes, test_an_unattended_list_stores_a_consent_once,
+         test_a_source_does_not_wait_for_classes)

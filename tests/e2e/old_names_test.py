@@ -8,8 +8,7 @@ from api import api_of, equal
 from dated import Dated
 from erase_reach_test import when_done
 from federation import MENDED, Federation, check, main, wait_until
-from import_classes_test import codes, give, listed, stored
-from mirror_test import roster, text_of
+from import_classes_test import codes, give, listed
 from page_server import page_of
 from restores import alarm, go_back, recover, save
 
@@ -66,31 +65,6 @@ def test_an_empty_status():
         check("is empty in some rows\n" not in f.hq.ctl("source", "run")[1], "shown by a source")
 
 
-def test_an_unattended_list_keeps_its_consents():
-    with Federation() as f:
-        hq, path = f.hq, pathlib.Path(f.dir, "source.csv")
-        path.write_text(text_of(roster(8, Newsletter="subscribed")))
-        hq.ctl("source", "set", path, "--mode", "mirror")
-        hq.ctl("source", "run")
-        equal(stored(hq, "Newsletter"), ["subscribed"] * 8)
-        path.write_text(text_of(roster(8, Newsletter="unsubscribed")))
-        hq.ctl("source", "run")
-        equal((stored(hq, "Newsletter"), stored(hq, "mail")), (["unsubscribed"] * 8, ["no"] * 8))
-
-
-def test_a_known_list_gains_only_dates():
-    """The members are as version 1.8.0 stores them, and as a person's import still does."""
-    with Federation() as f, page_of(f.hq) as page:
-        page.enter()
-        text = listed("Newsletter,Opted out", "yes,", "yes,", "no,")
-        page.send_list(text.encode(), apply=True)
-        equal(give(f.hq, text)["same"], 3)
-        text = listed("Newsletter,Opted out", "yes,", "yes,2026-03-04", "no,")
-        equal(give(f.hq, text)["same"], 2)
-        equal([stored(f.hq, field) for field in ("mail", "Newsletter", "Opted out")],
-              [[None, "no", "no"], [None] * 3, [None, "2026-03-04", None]])
-
-
 def test_the_settings_take_no_members_place():
     """Under a small limit they do, because a year's tallies need the reserve."""
     with Federation() as f:
@@ -103,5 +77,4 @@ def test_the_settings_take_no_members_place():
 
 if __name__ == "__main__":
     main(test_the_alarms_of_a_restore, test_an_empty_status,
-         test_an_unattended_list_keeps_its_consents, test_a_known_list_gains_only_dates,
          test_the_settings_take_no_members_place)
