@@ -25,15 +25,6 @@ bool regions_take_by(const struct options *options, json_t *args, bool one_chapt
     return true;
 }
 
-bool regions_are_sent(const struct options *options, const json_t *reply)
-{
-    if (json_object_get(reply, "regions") != NULL)
-        return true;
-    report_error(options, "update chapterd and restart it",
-                 "the running daemon is too old to know regions");
-    return false;
-}
-
 bool regions_are_wanted(const struct options *options, const json_t *reply)
 {
     return options->form == OUTPUT_TEXT &&

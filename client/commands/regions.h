@@ -12,8 +12,6 @@
  * Report an error if its value is wrong, or if the command is about `one_chapter`. */
 bool regions_take_by(const struct options *options, json_t *args, bool one_chapter,
                      bool *out_by_region);
-/* Check that a reply has subtotals.  Report an error if the daemon is too old to send them. */
-bool regions_are_sent(const struct options *options, const json_t *reply);
 /* Return whether a reply's subtotals belong below its table of chapters.  They never do in CSV,
  * whose rows must add up, or if no chapter has a region. */
 bool regions_are_wanted(const struct options *options, const json_t *reply);

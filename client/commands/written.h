@@ -12,9 +12,6 @@
 void written_report(const struct options *options, const json_t *result, const char *id);
 /* Print only the warnings, on standard error. */
 void written_warn(const struct options *options, const json_t *result, const char *id);
-/* Adapt the result of a members.apply operation if `reply` comes from an older daemon, which
- * ignores dates and does not know "expect". */
-void written_explain_older(const json_t *reply, const json_t *operation, json_t *result);
 
 /* Show a life member to people as they would write it: "life" in place of the end date. */
 void written_show_life(json_t *member);

@@ -48,7 +48,7 @@ bool electorate_read(const struct options *options, const json_t *args, struct e
 /* Count the voters in the figures of a count date or of one chapter. */
 static uint64_t voters_in(const struct electorate *electorate, const json_t *figures)
 {
-    const json_t *voters = json_object_get(figures, "voters"); /* older daemons send none */
+    const json_t *voters = json_object_get(figures, "voters"); /* "voters_expired" has none */
     uint64_t count = 0;
 
     for (int kind = KIND_INDIVIDUAL; kind < KIND_COUNT; kind++)

@@ -14,13 +14,12 @@ struct stable_scan {
     struct session *session;
     const struct own_chapter *own;
     struct spool members;
-    struct sorter *by_id;  /* the id, and the offset in members */
-    struct sorter *by_seq; /* the sequence number and the offset of each member's last copy */
+    struct sorter *by_seq; /* each member's sequence number, and the offset in members */
     own_visit *note;
     void *context;
 };
 
-/* Read all members, and show each version to `note` as it arrives.  Call stable_scan_done()
+/* Read all members, and show each to `note` as it arrives.  Call stable_scan_done()
  * even after a failure. */
 enum exit_code stable_scan_read(struct stable_scan *scan, struct session *session,
                                 const struct own_chapter *own, own_visit *note,

@@ -84,8 +84,6 @@ static void write_backup(FILE *stream, const json_t *backup)
     const json_t *away = json_object_get(backup, "away");
     const json_t *failure = json_object_get(backup, "failure");
 
-    if (backup == NULL) /* an older daemon */
-        return;
     gauge(stream, "backup_due", "1 if this node needs a new backup, 0 if not.",
           json_flag(backup, "due"));
     if (json_is_integer(json_object_get(backup, "age_seconds")))
@@ -157,9 +155,8 @@ static void write_feeds(FILE *stream, const json_t *feeds)
             if (feed_metrics[i].left_out != NULL &&
                 strcmp(json_text(feed, "left_out"), feed_metrics[i].left_out) != 0)
                 continue;
-            if (json_object_get(feed, feed_metrics[i].key) != NULL) /* not an older daemon */
-                write_of_feed(stream, feed_metrics[i].name, feed,
-                              json_count(feed, feed_metrics[i].key));
+            write_of_feed(stream, feed_metrics[i].name, feed,
+                          json_count(feed, feed_metrics[i].key));
         }
     }
     begin(
@@ -217,9 +214,8 @@ void metrics_write(FILE *stream, const json_t *status)
     write_backup(stream, json_object_get(json_object_get(status, "node"), "backup"));
     tally(stream, "alarms", "Number of alarms that need an operator's attention, by level.",
           json_object_get(status, "alarms"), "level", levels);
-    if (json_object_get(status, "members") != NULL) /* not an older daemon */
-        gauge(stream, "members", "Members of the federation, as in chapterctl counts.",
-              json_count(status, "members"));
+    gauge(stream, "members", "Members of the federation, as in chapterctl counts.",
+          json_count(status, "members"));
     write_feeds(stream, json_object_get(status, "feeds"));
     tally(stream, "peers",
           "Number of peers (other nodes with a connection to or from this one), by state.",

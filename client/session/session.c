@@ -347,37 +347,50 @@ enum exit_code session_send_raw(struct session *session, const char *command, st
     return code == CHAPTERD_OK ? EXIT_OK : report(session, code);
 }
 
-static enum exit_code receive(struct session *session, bool may_be_unknown,
-                              struct slice *out_result)
+enum exit_code session_receive_raw(struct session *session, struct slice *out_result)
 {
     const void *result = NULL;
     size_t size = 0;
     const enum chapterd_code code = chapterd_receive(session->client, &result, &size);
 
-    if (may_be_unknown && code == CHAPTERD_USAGE && chapterd_answered(session->client))
-        return EXIT_USAGE;
     if (code != CHAPTERD_OK)
         return report(session, code);
     *out_result = slice_of(result, size);
     return EXIT_OK;
 }
 
-enum exit_code session_receive_raw(struct session *session, struct slice *out_result)
+/* Refuse a reply that would be misread, because the daemon is too old to send one of its keys.
+ * Other requests keep working, so that such a daemon can be backed up before its upgrade. */
+static enum exit_code check_age(const struct session *session, const char *command,
+                                struct slice result)
 {
-    return receive(session, false, out_result);
+    static const struct {
+        const char *command, *key;
+    } needs[] = { { "counts", "revoked_rows" },
+                  { "keys.show", "backup_key" },
+                  { "members.status_rule", "edit_notes" },
+                  { "status", "members" } };
+
+    for (size_t i = 0; i < COUNT_OF(needs); i++) {
+        if (strcmp(command, needs[i].command) != 0 ||
+            mp_map_get(result, needs[i].key).size != 0)
+            continue;
+        report_error(&session->options, "restart or upgrade chapterd",
+                     "the running chapterd is too old for this command");
+        return EXIT_FAILED;
+    }
+    return EXIT_OK;
 }
 
-enum exit_code session_receive_if_known(struct session *session, struct slice *out_result)
+enum exit_code session_ask_raw(struct session *session, const char *command,
+                               struct slice *out_result)
 {
-    return receive(session, true, out_result);
-}
+    enum exit_code code;
 
-enum exit_code session_ask_if_known(struct session *session, const char *command,
-                                    struct slice *out_result)
-{
-    const enum exit_code code = session_send_raw(session, command, slice_of_text("\x80"));
-
-    return code == EXIT_OK ? receive(session, true, out_result) : code;
+    if ((code = session_send_raw(session, command, slice_of_text("\x80"))) != EXIT_OK ||
+        (code = session_receive_raw(session, out_result)) != EXIT_OK)
+        return code;
+    return check_age(session, command, *out_result);
 }
 
 static enum exit_code unpack(const struct session *session, struct slice result,
@@ -400,33 +413,30 @@ enum exit_code session_receive(struct session *session, json_t **out_result)
 }
 
 static enum exit_code request_packed(struct session *session, const char *command, json_t *args,
-                                     const char *newer, struct slice *out_result)
+                                     struct slice *out_result)
 {
     const void *result = NULL;
     size_t size = 0;
     struct slice packed;
     enum chapterd_code code;
 
-    do {
-        if (!pack(session, args))
-            return report_no_form(session);
-        packed = mp_writer_bytes(&session->args);
-        if (!add_name(session, &packed))
-            return report_no_form(session);
-        code = chapterd_request(session->client, command, packed.data, packed.size, &result,
-                                &size);
-    } while (code == CHAPTERD_USAGE && newer != NULL && json_object_del(args, newer) == 0);
+    if (!pack(session, args))
+        return report_no_form(session);
+    packed = mp_writer_bytes(&session->args);
+    if (!add_name(session, &packed))
+        return report_no_form(session);
+    code = chapterd_request(session->client, command, packed.data, packed.size, &result, &size);
     if (code != CHAPTERD_OK)
         return report(session, code);
     *out_result = slice_of(result, size);
-    return EXIT_OK;
+    return check_age(session, command, *out_result);
 }
 
 enum exit_code session_request(struct session *session, const char *command, json_t *args,
                                json_t **out_result)
 {
     struct slice result = SLICE_NONE;
-    const enum exit_code code = request_packed(session, command, args, NULL, &result);
+    const enum exit_code code = request_packed(session, command, args, &result);
 
     return code == EXIT_OK ? unpack(session, result, out_result) : code;
 }
@@ -440,7 +450,7 @@ static enum exit_code request_page(struct pages *pages)
 {
     struct slice result = SLICE_NONE;
     const enum exit_code code =
-        request_packed(pages->session, pages->command, pages->args, pages->newer, &result);
+        request_packed(pages->session, pages->command, pages->args, &result);
     json_t *cursor;
 
     if (code != EXIT_OK)

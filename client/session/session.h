@@ -32,10 +32,8 @@ enum exit_code session_request(struct session *session, const char *command, jso
 struct pages {
     struct session *session;
     const char *command;
-    json_t *args; /* borrowed; receives the cursor */
-    /* Set these two only if needed: */
-    const char *newer;    /* an argument to drop if an older daemon rejects the request */
-    const char *rows_key; /* a key whose value stays in MessagePack, in `rows` */
+    json_t *args;         /* borrowed; receives the cursor */
+    const char *rows_key; /* if set, a key whose value stays in MessagePack, in `rows` */
     /* The results of pages_next(): */
     json_t *reply;
     struct slice rows; /* valid until the session's next request */
@@ -72,13 +70,9 @@ enum exit_code session_send_raw(struct session *session, const char *command,
                                 struct slice args) MUST_CHECK;
 enum exit_code session_receive_raw(struct session *session,
                                    struct slice *out_result) MUST_CHECK;
-/* Like session_receive_raw(), but do not report EXIT_USAGE, because an older daemon may not
- * know the request. */
-enum exit_code session_receive_if_known(struct session *session,
-                                        struct slice *out_result) MUST_CHECK;
-/* Send a request without arguments, and receive the reply in that way. */
-enum exit_code session_ask_if_known(struct session *session, const char *command,
-                                    struct slice *out_result) MUST_CHECK;
+/* Send a request without arguments, and receive the reply as session_receive_raw() does. */
+enum exit_code session_ask_raw(struct session *session, const char *command,
+                               struct slice *out_result) MUST_CHECK;
 /* Report a reply that the caller cannot decode, and return the exit code. */
 enum exit_code session_report_malformed(const struct session *session);
 

@@ -186,11 +186,6 @@ def test_who_is_told():
               "rows that cannot be refused are not sent")
         member = f.hq.add(name="Odile Quennevat", email="odile@example.org")["id"]
         f.hq.ctl("members", "erase", member, check=False)
-        (code, out, _), _ = relayed(f, "--json", "import", path, edit=lambda request:
-                                    request.replace(b"import.limits", b"import.limitz"))
-        older = json.loads(out)
-        check((code, older["added"], [n["code"] for n in older["notices"]]) ==
-              (0, 1, ["not-checked"]), "with an older daemon: %s" % older)
         for options, refused in (((), 1), (("--read-only",), 0)):
             with page_of(f.hq, *options) as page:
                 page.enter()

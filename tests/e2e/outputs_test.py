@@ -22,7 +22,7 @@ from skips import not_applicable
 
 CHAPTERCTL = os.path.join(BIN, "chapterctl")
 COUNT = 2100  # three pages
-USAGE, IO_ERROR = 6, 20
+IO_ERROR = 20
 LIST_ALL = "members list --limit 99999"
 
 
@@ -126,22 +126,6 @@ def test_a_long_list_keeps_each_chapter_together():
         check(f.hq.ctl("--csv", *LIST_ALL.split())[1] == short, "the order of a short list")
 
 
-def test_an_older_daemon_repeats_members():
-    def repeat(number, reply):
-        if number == 1:
-            reply[2:] = USAGE, {"error": "unknown argument by", "remedy": ""}
-            return
-        first = min(reply[3]["members"], key=lambda x: x["seq"])
-        reply[3]["members"] += [{**first, "name": str(seq), "seq": seq} for seq in (998, 999)]
-
-    with Federation() as f:
-        ids = list(fill(f.hq, range(50)))
-        exported = table(relayed(f.hq, "export", repeat)[1])
-        check([x["id"] for x in exported] == ids[1:] + ids[:1], "once, in the order of changes")
-        check(exported[-1]["name"] == "999", "the last version")
-        check(relayed(f.hq, LIST_ALL, repeat)[0] == 0, "a long list asks again without the order")
-
-
 def test_a_failure_halfway():
     def refuse(number, reply):
         if number == 2:
@@ -218,7 +202,7 @@ def test_memory_does_not_grow():
 
 if __name__ == "__main__":
     main(test_a_long_list_keeps_each_chapter_together,
-         test_every_member_changes_between_pages, test_an_older_daemon_repeats_members,
+         test_every_member_changes_between_pages,
          test_a_failure_halfway, test_long_sorted_lists, test_search_with_and_without_the_index,
          test_short_and_long_lists_are_in_the_order_of_changes,
          test_memory_does_not_grow)

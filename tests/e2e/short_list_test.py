@@ -36,7 +36,7 @@ SHORT = f"""id,external_id,name,email,phone,country,shoe size
 """
 
 
-def relayed(f, *args, edit=lambda request: request, node=None):
+def relayed(f, *args, edit=lambda request: request, node=None, edit_reply=lambda reply: reply):
     """chapterctl, with what it sends passed through edit: (exit code, output, errors), and the
     bytes that the daemon sent."""
     path = os.path.join(f.dir, "relay")
@@ -54,7 +54,7 @@ def relayed(f, *args, edit=lambda request: request, node=None):
                     daemon.sendall(edit(data))
                 else:
                     sizes.append(len(data))
-                    client.sendall(data)
+                    client.sendall(edit_reply(data))
 
     def accept():
         while select.select([listener, ended], [], [])[0] == [listener]:
@@ -74,8 +74,9 @@ def relayed(f, *args, edit=lambda request: request, node=None):
     return (run.returncode, run.stdout, run.stderr), sum(sizes)
 
 
-def as_to_an_older_daemon(request):
-    return request.replace(b"\xa4like", b"\xa4lika")
+def without_a_count(reply):
+    """Make the import start again and read all members."""
+    return reply.replace(b"others_active", b"others_activf")
 
 
 def fill(f):
@@ -96,7 +97,7 @@ def test_the_same_from_few_bytes():
         garbled = write(f, "garbled.csv", "name,phone,hat\nZoÃ© Petit,01 23456789,red\n")
         for args in (("import", path, "-v"), ("--json", "import", path), ("import", garbled)):
             picked, few = relayed(f, *args)
-            listed, many = relayed(f, *args, edit=as_to_an_older_daemon)
+            listed, many = relayed(f, *args, edit_reply=without_a_count)
             check(picked == listed, "%s\n%s" % (picked, listed))
             check(few < 20000 and many > 100 * MEMBERS, "%d and %d bytes" % (few, many))
         for file in (path, garbled):  # with lapses the rows are not read for their keys first
@@ -141,6 +142,22 @@ def test_a_wrong_like_is_refused():
                 check("each with up to 1000 strings" in str(refused), refused)
 
 
+def test_a_daemon_that_is_too_old():
+    """A command stops if the reply lacks a key without which its result would be wrong."""
+    with Federation() as f:
+        path = write(f, "list.csv", "name\nAnn Abel\n")
+        for key, *args in (("edit_notes", "import", path), ("members", "status"),
+                           ("edit_notes", "import", path, "--apply"), ("members", "export"),
+                           ("revoked_rows", "counts"), ("backup_key", "keys", "backup")):
+            def drop(reply, key=key.encode()):
+                return reply.replace(key, key[:-1] + bytes([key[-1] + 1]))
+
+            (code, out, err), _ = relayed(f, *args, edit_reply=drop)
+            check(code == 1 and out == "" and "restart or upgrade chapterd" in err, (args, err))
+        check(f.hq.json("members", "list") == [], "the import has written")
+
+
 if __name__ == "__main__":
     main(test_the_same_from_few_bytes, test_what_needs_all_members,
-         test_a_change_between_pages_is_counted_once, test_a_wrong_like_is_refused)
+         test_a_change_between_pages_is_counted_once, test_a_wrong_like_is_refused,
+         test_a_daemon_that_is_too_old)

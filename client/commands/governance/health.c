@@ -102,8 +102,6 @@ static enum exit_code print_regions(const struct options *options, const json_t 
         { "GOOD", "good", NULL, COLUMN_RIGHT, 0 }
     };
 
-    if (!regions_are_sent(options, result))
-        return EXIT_FAILED;
     if (options->form != OUTPUT_JSON)
         return regions_print(options, columns, COUNT_OF(columns), result);
     print_json(stdout, json_object_get(result, "regions"));
@@ -194,7 +192,9 @@ static enum exit_code run_health(struct session *session, struct arguments argum
     first = json_array_get(chapters, 0);
     for (size_t i = 0; i < json_array_size(chapters); i++)
         hide_undated(options, json_array_get(chapters, i));
-    if (by_region)
+    if (by_region && json_object_get(result, "regions") == NULL)
+        code = session_report_malformed(session);
+    else if (by_region)
         code = print_regions(options, result);
     else if (options->form == OUTPUT_JSON)
         print_json(stdout, chapters);

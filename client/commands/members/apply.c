@@ -89,7 +89,6 @@ static void print_batch(struct applying *applying, struct batch *batch, const js
         }
         operation = json_array_get(batch->ops, next);
         line = json_array_get(results, next++);
-        written_explain_older(reply, operation, line);
         if (line != NULL)
             print_result(applying, line);
         else

@@ -69,10 +69,6 @@ static void print_report(const struct options *options, const json_t *report, co
     if (!done && (!is_cut_off(report) || !is_purged_here(report)))
         report_notice(options, "to follow the erasure, run: %s members erase %s --wait 60",
                       options->program, id);
-    else if (json_object_get(report, "remains") == NULL)
-        report_notice(options,
-                      "The daemon runs an older version, which cannot say what remains. "
-                      "Check offices, other chapters, backups and exported files.");
 }
 
 COMMAND(members_erase, "members", "erase", "ID [--wait S]",

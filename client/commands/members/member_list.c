@@ -313,7 +313,6 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
     json_auto_t *revoked = json_object();
     enum status status = is_long ? sorter_new(SORTER_MEMORY / 4, &list.order) : OK;
 
-    pages.newer = "by";
     pages.rows_key = "members";
     if (is_long)
         json_set_text(args, "by", "id");

@@ -118,7 +118,6 @@ static enum exit_code apply_one(struct session *session, json_t *args, json_t *o
                            "\"%s\" does not unsubscribe anyone. To do that, set mail=no.",
                            name);
     }
-    written_explain_older(reply, operation, result);
     if (link_warning != NULL)
         (void)warnings_add(result, LINKS_TAKE_CLASS, APPLIES_TO_FIELD,
                            json_incref(link_warning));

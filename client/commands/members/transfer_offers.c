@@ -167,15 +167,10 @@ static enum exit_code offer_one(struct session *session, json_t *args)
 {
     const struct options *options = session_options(session);
     const char *to = json_text(args, "to");
-    json_auto_t *probe = NULL;
     json_auto_t *preview = NULL;
-    enum exit_code code;
+    enum exit_code code = session_request(session, "transfers.preview", args, &preview);
 
-    /* An older daemon has no preview, and can still offer a member with all fields. */
-    if (json_object_get(args, "without") == NULL)
-        probe = session_look_up(session, "transfers.preview", "id", json_text(args, "id"));
-    if ((probe != NULL || json_object_get(args, "without") != NULL) &&
-        (code = session_request(session, "transfers.preview", args, &preview)) != EXIT_OK)
+    if (code != EXIT_OK)
         return code;
     if (!check_without(options, args, preview))
         return EXIT_USAGE;

@@ -93,7 +93,6 @@ static enum exit_code count_pages(struct session *session, json_t *args, const c
     CLEANUP(pages_done) struct pages pages = pages_of(session, "members.list", args);
 
     json_set_text(args, "by", "id"); /* count each member once */
-    pages.newer = "by";
     while (pages_next(&pages)) {
         warn_if_incomplete(options, pages.reply);
         count_members(json_object_get(pages.reply, "members"), by, groups);

@@ -81,18 +81,12 @@ static enum exit_code check_no_key(struct session *session, json_t *args)
 {
     json_auto_t *keys = NULL;
     const enum exit_code code = session_request(session, "keys.show", args, &keys);
-    const json_t *present = json_object_get(keys, "backup_key");
 
-    if (code != EXIT_OK || json_is_null(present))
+    if (code != EXIT_OK || json_is_null(json_object_get(keys, "backup_key")))
         return code;
-    if (present == NULL)
-        report_error(session_options(session), "upgrade and restart the daemon",
-                     "the running daemon is too old to encrypt backups");
-    else
-        report_error(
-            session_options(session), "chapterctl keys backup --replace",
-            "this node already has a backup key, whose secret cannot be shown again. "
-            "A new key does not open the backups that were made with the present one.");
+    report_error(session_options(session), "chapterctl keys backup --replace",
+                 "this node already has a backup key, whose secret cannot be shown again. "
+                 "A new key does not open the backups that were made with the present one.");
     return EXIT_FAILED;
 }
 

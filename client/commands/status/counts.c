@@ -55,14 +55,8 @@ static void print_apart(const json_t *counts)
                    strcmp(json_text(counts, "source"), "tallies") == 0
                        ? "no tally for that date on this node"
                        : "figures that may be out of date on this node");
-    if (json_count(counts, "revoked") == 0)
-        return;
-    if (json_object_get(counts, "revoked_rows") != NULL)
+    if (json_count(counts, "revoked") != 0)
         print_line("%s", say_apart(counts, false, text));
-    else
-        print_line("included by this older daemon: %lld %s in revoked chapters",
-                   json_count(counts, "revoked"),
-                   json_plural(counts, "revoked", "membership", "memberships"));
 }
 
 static void print_estimate_gaps(const json_t *answer)

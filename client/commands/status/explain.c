@@ -210,7 +210,7 @@ static void word_trouble(json_t *result)
 
 void explain_print(const json_t *result)
 {
-    const char *cause = json_text_or(result, "cause_detail", "cause");
+    const char *cause = json_text(result, "cause_detail");
     const char *remedy = json_text(result, "remedy");
     const bool is_dissolved = json_flag(result, "dissolved");
 

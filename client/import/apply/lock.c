@@ -17,10 +17,10 @@ enum exit_code lock_take(struct lock *lock, const struct options *options)
         return EXIT_FAILED;
     for (unsigned tries = 0; !interrupted(); tries++) {
         struct slice reply = SLICE_NONE;
-        enum exit_code exit_code = session_ask_if_known(lock->session, "import.lock", &reply);
+        enum exit_code exit_code = session_ask_raw(lock->session, "import.lock", &reply);
 
         if (exit_code != EXIT_OK || mp_map_get_uint(reply, "plan", &lock->plan))
-            return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;
+            return exit_code;
         if (tries == SILENT_TRIES)
             report_warning(options, N_("waiting for another import to finish"));
         (void)nanosleep(&(struct timespec){ .tv_nsec = PAUSE_MS * 1000000L }, NULL);

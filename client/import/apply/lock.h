@@ -10,7 +10,7 @@
 /* A zeroed struct holds nothing. */
 struct lock {
     struct session *session;
-    uint64_t plan; /* for "members.apply"; 0 if the daemon is too old to have the lock */
+    uint64_t plan; /* for "members.apply"; 0 while the lock is not held */
 };
 
 /* Wait until no other import runs, and begin a new plan.  Report any failure. */

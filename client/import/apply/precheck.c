@@ -79,25 +79,17 @@ enum exit_code precheck_ask(struct import *import)
     import->requests.precheck.all = !import->apply && import->read_only;
     if (import->apply || import->read_only)
         return EXIT_OK;
-    exit_code = session_ask_if_known(import->session, "import.limits", &reply);
+    exit_code = session_ask_raw(import->session, "import.limits", &reply);
     if (exit_code == EXIT_OK)
         read_limits(import, reply);
-    import->requests.precheck.all = exit_code == EXIT_USAGE;
-    return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;
+    return exit_code;
 }
 
 void precheck_note_unchecked(struct import *import)
 {
     if (!import->requests.precheck.all || import->counts.added + import->counts.changed == 0)
         return;
-    if (import->read_only)
-        notices_add(
-            &import->notices, 0, NULL, "not-checked",
-            "you have read-only access, so the rows were not checked for erased people, "
-            "members of other chapters or size limits. The import may refuse some rows");
-    else
-        notices_add(&import->notices, 0, NULL, "not-checked",
-                    "this chapterd is too old to check the rows for erased people, members of "
-                    "other chapters or size limits. The import may refuse some rows. To check "
-                    "them in a dry run, upgrade chapterd and restart it");
+    notices_add(&import->notices, 0, NULL, "not-checked",
+                "you have read-only access, so the rows were not checked for erased people, "
+                "members of other chapters or size limits. The import may refuse some rows");
 }

@@ -112,10 +112,9 @@ enum exit_code gone_rows_find(struct import *import, bool *out_used)
 
     if (import->read_only || import->gone_rows != NULL)
         return EXIT_OK;
-    if ((exit_code = session_ask_if_known(import->session, "import.limits", &limits)) !=
-            EXIT_OK ||
+    if ((exit_code = session_ask_raw(import->session, "import.limits", &limits)) != EXIT_OK ||
         mp_map_get(limits, "gone").size == 0)
-        return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;
+        return exit_code;
     *out_used = true;
     import->gone_rows = json_object();
     if ((exit_code = rows_each(import, "checking", screen_row, &screening)) != EXIT_OK ||

@@ -88,9 +88,9 @@ enum exit_code own_classes(struct session *session, struct classes *out_classes)
     struct classes classes = { 0 };
     struct slice reply = SLICE_NONE;
     struct mp_reader reader;
-    enum exit_code exit_code = session_ask_if_known(session, "classes", &reply);
+    enum exit_code exit_code = session_ask_raw(session, "classes", &reply);
 
-    if (exit_code != EXIT_OK && exit_code != EXIT_USAGE)
+    if (exit_code != EXIT_OK)
         return exit_code;
     mp_reader_init(&reader, mp_map_get(reply, "rows"));
     for (size_t left = mp_read_array(&reader, CLASSES_MAX); left > 0; left--) {
@@ -166,33 +166,24 @@ static enum exit_code visit_members(struct walk *walk, struct slice page)
 
 static enum exit_code receive(struct walk *walk, struct slice *page)
 {
-    enum exit_code exit_code;
+    const enum exit_code exit_code = session_receive_raw(walk->session, page);
     struct mp_reader groups;
     uint64_t reached = 0;
     uint64_t active = 0;
 
-    if (walk->by_id && walk->cursor[0] == '\0') {
-        if ((exit_code = session_receive_if_known(walk->session, page)) != EXIT_USAGE)
-            return exit_code;
-        walk->by_id = false; /* the daemon is older */
-        if ((exit_code = ask(walk)) != EXIT_OK)
-            return exit_code;
-    }
-    if (walk->like.size == 0)
-        return session_receive_raw(walk->session, page);
-    exit_code = session_receive_if_known(walk->session, page);
+    if (exit_code != EXIT_OK || walk->like.size == 0)
+        return exit_code;
     mp_reader_init(&groups, mp_map_get(*page, "others"));
     mp_read_array_exact(&groups, COUNT_OF(walk->others.groups));
     for (size_t i = 0; i < COUNT_OF(walk->others.groups); i++)
         walk->others.groups[i] += mp_read_uint(&groups, UINT64_MAX);
     /* A member that changed after the listing began may have been counted already. */
-    walk->others.counted = exit_code == EXIT_OK && groups.status == OK &&
-                           mp_map_get_uint(*page, "others_active", &active) &&
-                           mp_map_get_uint(*page, "reached", &reached) &&
-                           reached <= walk->own->seq;
+    walk->others.counted =
+        groups.status == OK && mp_map_get_uint(*page, "others_active", &active) &&
+        mp_map_get_uint(*page, "reached", &reached) && reached <= walk->own->seq;
     walk->others.active += active;
     walk->done += active;
-    return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;
+    return EXIT_OK;
 }
 
 static enum exit_code one_page(struct walk *walk)

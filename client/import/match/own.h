@@ -28,7 +28,7 @@ struct own_chapter {
 enum exit_code own_chapter(struct session *session, const char *code,
                            struct own_chapter *out_own) MUST_CHECK;
 
-/* Get the classes that HQ has declared, without their votes.  An older daemon knows none. */
+/* Get the classes that HQ has declared, without their votes. */
 enum exit_code own_classes(struct session *session, struct classes *out_classes) MUST_CHECK;
 
 /* Called with each member's map.  Any result other than EXIT_OK stops the listing, and the
@@ -41,15 +41,15 @@ typedef enum exit_code own_visit(void *context, struct slice member);
 enum exit_code own_members(struct session *session, const struct own_chapter *own,
                            const char *label, own_visit *visit, void *context) MUST_CHECK;
 
-/* Like own_members(), but in order of id if the daemon supports that.  Edits then cannot repeat
- * a member or prolong the walk. */
+/* Like own_members(), but in order of id, so that edits cannot repeat a member or prolong the
+ * walk. */
 enum exit_code own_members_by_id(struct session *session, const struct own_chapter *own,
                                  const char *label, own_visit *visit, void *context) MUST_CHECK;
 
 /* A summary of the members that own_members_like() skipped. */
 struct own_others {
-    /* False if the daemon cannot filter, or if members changed during the listing.  The caller
-     * must then start again with own_members(). */
+    /* False if members changed during the listing.  The caller must then start again with
+     * own_members(). */
     bool counted;
     uint64_t active; /* the number of skipped members who are active; valid if counted */
     uint64_t groups[OUTCOME_GROUPS];

@@ -37,38 +37,6 @@ bool statuses_read(struct slice reply, struct statuses *out_statuses)
     return reader.status == OK;
 }
 
-static void add_case(struct statuses *statuses, struct status_row row,
-                     enum member_status status)
-{
-    const bool renews = status == MEMBER_ACTIVE;
-
-    statuses->cases[statuses->count++] =
-        (struct status_case){ .row = row,
-                              .from = renews ? statuses->today : INT32_MIN,
-                              .until = renews ? INT32_MAX : statuses->today - 1,
-                              .status = status };
-}
-
-/* These are the cases that the chapterctl of such a daemon applies by itself. */
-void statuses_for_older_daemon(int32_t today, struct statuses *out_statuses)
-{
-    out_statuses->today = today;
-    out_statuses->older_daemon = true;
-    out_statuses->count = 0;
-    add_case(out_statuses, (struct status_row){ MEMBER_LAPSED, MEMBER_NONE, true },
-             MEMBER_ACTIVE);
-    add_case(out_statuses, (struct status_row){ MEMBER_ACTIVE, MEMBER_NONE, true },
-             MEMBER_LAPSED);
-    add_case(out_statuses, (struct status_row){ MEMBER_NONE, MEMBER_NONE, true },
-             MEMBER_LAPSED);
-    for (int was = 0; was < MEMBER_STATUS_COUNT; was++)
-        for (int changed = 0; changed < 2 && was != MEMBER_ACTIVE; changed++)
-            add_case(
-                out_statuses,
-                (struct status_row){ (enum member_status)was, MEMBER_ACTIVE, changed != 0 },
-                MEMBER_LAPSED);
-}
-
 enum member_status statuses_find(const struct statuses *statuses, struct status_row row,
                                  int32_t expires)
 {

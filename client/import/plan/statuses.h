@@ -20,8 +20,7 @@ struct status_row {
 
 /* A zeroed struct has no cases. */
 struct statuses {
-    int32_t today;     /* the daemon's date; 0 if it is unknown */
-    bool older_daemon; /* the daemon derives no status, so the import must send the outcome */
+    int32_t today; /* the daemon's date; 0 if it is unknown */
     size_t count;
     struct status_case {
         struct status_row row;
@@ -32,8 +31,6 @@ struct statuses {
 
 /* Read the daemon's reply.  Return false if it is malformed. */
 bool statuses_read(struct slice reply, struct statuses *out_statuses);
-/* Fill in the cases for a daemon that does not know "members.status_rule". */
-void statuses_for_older_daemon(int32_t today, struct statuses *out_statuses);
 /* Return the status that the expiry date brings about, or NONE if the date has no effect. */
 enum member_status statuses_find(const struct statuses *statuses, struct status_row row,
                                  int32_t expires);

@@ -6,8 +6,7 @@ import { ask } from "./server.js";
 
 const IDS_PER_REQUEST = 1000;
 
-/* An older daemon does not know the request. */
-const askList = (ids) => ask("mirror.get", { ids }).catch((error) => error.isOutage ? Promise.reject(error) : { ids: [] });
+const askList = (ids) => ask("mirror.get", { ids });
 
 /* The key under which a member of the list has its fields, each with the value that may still be set. */
 export const LISTED = Symbol("listed");

@@ -23,15 +23,13 @@ export async function drawTasks(page) {
         return link(found, textOf(found) + (page.isHq ? ` (${_("Headquarters")})` : ""),
                     addressOf("members", { status, from, to, ...page.isHq ? { chapter: "hq" } : { renews: "here" } }));
     };
-    /* An older daemon does not know this filter. */
-    const findUndated = () => find({ undated: true, chapter: page.chapter }).catch(() => ({ found: 0 }));
     const transfers = waiting.reduce((sum, { count }) => sum + count, offered + refused + twice);
     const links = (await Promise.all([
         unpaid("active", { to: addDays(today, RENEWAL_DAYS) },
                (count) => n_("{count} has not renewed", "{count} have not renewed", count)),
         unpaid("lapsed", { from: addDays(today, -LAPSED_DAYS), to: addDays(today, -1) },
                (count) => n_("{count} has lapsed recently", "{count} have lapsed recently", count)),
-        year.ends && findUndated().then(({ found }) =>
+        year.ends && find({ undated: true, chapter: page.chapter }).then(({ found }) =>
             link(found, n_("{count} has no end date", "{count} have no end date", found), "#/members?undated=yes")),
         link(pending, n_("{count} applicant", "{count} applicants", pending), "#/members?status=pending"),
         link(transfers, n_("{count} open transfer", "{count} open transfers", transfers), "#/transfers"),

@@ -256,44 +256,6 @@ static void test_headers(void **state)
     free(columns);
 }
 
-/* A daemon without the status rule stores only the status that it is sent. */
-static void test_older_daemon(void **state)
-{
-    static const struct {
-        enum plan_mode mode;
-        const char *old, *row, *sent;
-    } cases[] = {
-        { PLAN_UPDATE, "A|lapsed|1970-01-02", "A||1970-01-11", "active" },
-        { PLAN_UPDATE, "A|lapsed|1970-01-02", "A|lapsed|1970-01-11", "active" },
-        { PLAN_UPDATE, "A|lapsed|1970-01-02", "A||1970-01-10", "" },
-        { PLAN_UPDATE, "A|active|1970-02-01", "A||1970-01-10", "lapsed" },
-        { PLAN_UPDATE, "A|left|1970-01-02", "A|active|", "lapsed" },
-        { PLAN_UPDATE, "A|suspended|1970-01-02", "A||1970-01-11", "" },
-        { PLAN_UPDATE, NULL, "A||1970-01-10", "lapsed" },
-        { PLAN_UPDATE, NULL, "A|active|1970-01-10", "lapsed" },
-        { PLAN_FILL, "A|lapsed|", "A||1970-01-11", "lapsed" },
-        { PLAN_FILL, "A|active|", "A||1970-01-10", "active" },
-    };
-    struct import_columns *columns = make_columns("name|status|expires");
-    struct plan *plan = calloc(1, sizeof *plan);
-
-    (void)state;
-    assert_non_null(plan);
-    statuses_for_older_daemon(10, &plan->statuses);
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        struct csv_row old;
-        struct csv_row row;
-
-        make_row(cases[i].old == NULL ? "" : cases[i].old, 0, &old);
-        make_row(cases[i].row, 2, &row);
-        plan_row(columns, cases[i].mode, &row, cases[i].old == NULL ? NULL : old.cells, plan);
-        if (!slice_is_text(plan->status, cases[i].sent))
-            fail_msg("case %zu", i);
-    }
-    free(columns);
-    free(plan);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -302,7 +264,6 @@ int main(void)
         cmocka_unit_test(test_sizes),
         cmocka_unit_test(test_broken_rows_keep_their_reason),
         cmocka_unit_test(test_headers),
-        cmocka_unit_test(test_older_daemon),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
