@@ -114,8 +114,7 @@ static bool delete_old(struct pg *pg, const struct batch *batch)
     if (!sql_do_each(pg, "DELETE FROM chapterd.record WHERE chapter = $1 AND id = $2",
                      batch->chapter, ids, count))
         return false;
-    for (const struct derived_table *table = tables; table < tables + tables_count(pg->schema);
-         table++) {
+    for (const struct derived_table *table = tables; table < tables + TABLE_COUNT; table++) {
         char statement[SQL_SIZE];
 
         count = 0;

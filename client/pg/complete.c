@@ -52,6 +52,5 @@ bool complete_ask_node(struct pg *pg, char out_reason[PG_TEXT_SIZE])
 
 bool complete_set(struct pg *pg, const char *reason)
 {
-    return pg->schema < SCHEMA_WITH_STATE ||
-           sql_do(pg, "UPDATE chapterd.about SET incomplete = nullif($1, '')", WITH(reason));
+    return sql_do(pg, "UPDATE chapterd.about SET incomplete = nullif($1, '')", WITH(reason));
 }

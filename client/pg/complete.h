@@ -10,13 +10,11 @@
 
 #include "client/pg/pg.h"
 
-#define SCHEMA_WITH_STATE 4 /* the first version with about.incomplete and about.problem */
 #define COMPLETE_LOADING "The first load has not finished."
 
 /* Ask the node what it lacks.  The reason is empty if the node has every feed. */
 bool complete_ask_node(struct pg *pg, char out_reason[PG_TEXT_SIZE]);
-/* Store the reason in the current transaction.  An empty reason lets the views answer.  Does
- * nothing in an older schema. */
+/* Store the reason in the current transaction.  An empty reason lets the views answer. */
 bool complete_set(struct pg *pg, const char *reason);
 
 #endif

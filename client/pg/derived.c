@@ -23,32 +23,23 @@ void derived_add(struct derived *derived, const struct pg *pg, const char *chapt
     const struct change *open = &tiers[TIER_FEDERATION];
     const struct record record = { pg->federation, chapter, open,
                                    tiers[TIER_HQ].seq != 0 ? tiers[TIER_HQ].value[TIER_HQ]
-                                                           : SLICE_NONE,
-                                   pg->schema };
+                                                           : SLICE_NONE };
 
     if (open->seq == 0 || value_is_removal(open->value[TIER_FEDERATION]))
         return;
-    for (size_t i = 0; i < tables_count(pg->schema); i++)
+    for (size_t i = 0; i < TABLE_COUNT; i++)
         if (tables[i].type == open->type)
             tables[i].write(&derived->rows[i], &record);
 }
 
-static const char *columns_since(const struct pg *pg, unsigned version, const char *columns)
-{
-    return pg->schema >= version ? columns : "";
-}
-
 bool derived_send(struct pg *pg, struct derived *derived, const char *schema)
 {
-    for (size_t i = 0; i < tables_count(pg->schema); i++) {
+    for (size_t i = 0; i < TABLE_COUNT; i++) {
         const struct derived_table *table = &tables[i];
         char target[SQL_SIZE / 2];
 
-        (void)snprintf(
-            target, sizeof target, "%s.%s (chapter, id, seq, %s%s%s%s%s%s)", schema,
-            table->name, columns_since(pg, 6, table->added_in_6), table->columns,
-            columns_since(pg, 3, table->added_in_3), columns_since(pg, 5, table->added_in_5),
-            columns_since(pg, 7, table->added_in_7), columns_since(pg, 8, table->added_in_8));
+        (void)snprintf(target, sizeof target, "%s.%s (chapter, id, seq, %s)", schema,
+                       table->name, table->columns);
         if (!sql_copy(pg, target, &derived->rows[i]))
             return false;
     }
@@ -57,7 +48,7 @@ bool derived_send(struct pg *pg, struct derived *derived, const char *schema)
 
 bool derived_delete(struct pg *pg, const char *chapter)
 {
-    for (size_t i = 0; i < tables_count(pg->schema); i++) {
+    for (size_t i = 0; i < TABLE_COUNT; i++) {
         char statement[SQL_SIZE];
 
         (void)snprintf(statement, sizeof statement, "DELETE FROM chapterd.%s WHERE %s = $1",

@@ -36,8 +36,7 @@ struct pg {
     bool has_citus;
     _Atomic int server_pid; /* this and the next field are also read by activity.c's thread */
     _Atomic int64_t busy_since_ms; /* when the current statement began; 0 if there is none */
-    /* The schema's version and two columns of the table `about`, as schema.c read them last. */
-    unsigned schema;
+    /* Two columns of the table `about`, as schema.c read them last. */
     char incomplete[PG_TEXT_SIZE];
     char problem[PG_TEXT_SIZE];
     char name[DATABASE_NAME_SIZE]; /* the name under which the node registers the database */

@@ -150,7 +150,7 @@ static bool note_problem(struct pg *pg, const struct run *run)
 
     if (valid == NULL)
         problem = "see the log of chapterd-pg";
-    if (pg->schema < SCHEMA_WITH_STATE || strcmp(problem, pg->problem) == 0)
+    if (strcmp(problem, pg->problem) == 0)
         return true;
     if (!sql_end(pg, schema_begin(pg) &&
                          sql_do(pg, "UPDATE chapterd.about SET problem = nullif($1, '')",
@@ -176,8 +176,7 @@ static bool can_complete(struct pg *pg, struct run *run, bool *out_can)
     char lacking[PG_TEXT_SIZE];
 
     *out_can = false;
-    if (pg->schema < SCHEMA_WITH_STATE ||
-        (pg->incomplete[0] == '\0' && run->positions.count != 0))
+    if (pg->incomplete[0] == '\0' && run->positions.count != 0)
         return true;
     if (!complete_ask_node(pg, lacking))
         return false;

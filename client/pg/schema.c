@@ -113,7 +113,7 @@ static bool is_usable(struct pg *pg, const struct about *about)
     if (about->version == 0)
         return pg_fail(pg, FAILURE_SETUP, init, "the database %s has no chapterd tables yet",
                        pg->name);
-    if (about->version < TABLES_FORMER_SCHEMA)
+    if (about->version < VERSION)
         return pg_fail(pg, FAILURE_SETUP, init,
                        "the schema in %s has version %u and must be migrated to version %u",
                        pg->name, about->version, VERSION);
@@ -127,28 +127,6 @@ static bool is_usable(struct pg *pg, const struct about *about)
                        "the database %s mirrors the node %s of federation %.8s, but this node "
                        "is %s of federation %.8s",
                        pg->name, about->node, about->federation, pg->node, pg->federation);
-    if (about->version >= SCHEMA_WITH_REGIONS && about->version < VERSION &&
-        about->version != pg->schema)
-        pg_log(pg,
-               "the schema in %s has version %u. It is kept up to date, but %s%s. To migrate "
-               "it, %s.",
-               pg->name, about->version,
-               about->version < SCHEMA_WITH_CLASSES ? "lacks the member classes and " : "",
-               about->version < SCHEMA_WITH_LINKS     ? "counts linked members twice"
-               : about->version < SCHEMA_WITH_MEMBERS ? "lacks the view closed_counts"
-                                                      : "can count too many persons",
-               init);
-    else if (about->version < VERSION && about->version != pg->schema)
-        pg_log(
-            pg,
-            "the schema in %s has version %u. It is kept up to date, but its views can "
-            "count differently from chapterctl and %s. To migrate it, %s.",
-            pg->name, about->version,
-            about->version < SCHEMA_WITH_STATE
-                ? "return an incomplete mailing list, or one with members of revoked chapters"
-                : "keep members of revoked chapters on mailing lists",
-            init);
-    pg->schema = about->version;
     memcpy(pg->incomplete, about->incomplete, sizeof pg->incomplete);
     memcpy(pg->problem, about->problem, sizeof pg->problem);
     return true;
@@ -225,7 +203,6 @@ static bool run_script(struct pg *pg, const char *script)
 static bool migrate(struct pg *pg, const struct about *about)
 {
     memcpy(pg->federation, about->federation, sizeof pg->federation);
-    pg->schema = VERSION;
     /* Citus cannot change views and functions after a parallel statement. */
     if (pg->has_citus &&
         !sql_script(pg, "SET LOCAL citus.multi_shard_modify_mode = sequential"))

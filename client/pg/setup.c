@@ -40,7 +40,7 @@ enum exit_code pg_init(struct pg *pg)
 
 static bool delete_all(struct pg *pg)
 {
-    for (size_t i = 0; i < tables_count(pg->schema); i++) {
+    for (size_t i = 0; i < TABLE_COUNT; i++) {
         char statement[SQL_SIZE];
 
         (void)snprintf(statement, sizeof statement, "DELETE FROM chapterd.%s", tables[i].name);

@@ -223,13 +223,10 @@ static void write_shared(struct mp_writer *rows, struct slice value)
 
 static void write_member(struct mp_writer *rows, const struct record *record)
 {
-    const bool newer = record->schema > TABLES_FORMER_SCHEMA;
-    const bool with_class = record->schema >= SCHEMA_WITH_CLASSES;
     struct fields fields;
 
-    begin_fields(&fields, rows, record, 16u + 2u * newer + with_class);
-    if (with_class)
-        (void)take_text(&fields, "member_class", NULL);
+    begin_fields(&fields, rows, record, 19);
+    (void)take_text(&fields, "member_class", NULL);
     (void)take_text(&fields, "kind", is_kind);
     (void)take_text(&fields, "status", is_status);
     (void)take_text(&fields, "name", NULL);
@@ -245,8 +242,7 @@ static void write_member(struct mp_writer *rows, const struct record *record)
     (void)take_text(&fields, "notes", NULL);
     take_time(&fields, "updated");
     take_others(&fields);
-    if (newer)
-        write_shared(rows, record->open->value[TIER_FEDERATION]);
+    write_shared(rows, record->open->value[TIER_FEDERATION]);
 }
 
 /* --- the others --------------------------------------------------------------------------- */
@@ -255,7 +251,6 @@ static void write_member(struct mp_writer *rows, const struct record *record)
 static void write_chapter(struct mp_writer *rows, const struct record *record)
 {
     const struct slice value = record->open->value[TIER_FEDERATION];
-    const bool with_region = record->schema >= SCHEMA_WITH_REGIONS;
     uint8_t federation[HASH_SIZE];
     struct roster_entry entry;
     struct slice state;
@@ -269,13 +264,11 @@ static void write_chapter(struct mp_writer *rows, const struct record *record)
     roster_id_of(federation, entry.code, id);
     if (memcmp(id, record->open->id, ID_SIZE) != 0)
         return;
-    begin_row(rows, entry.code, record, with_region ? 8 : 4);
+    begin_row(rows, entry.code, record, 8);
     row_text(rows, entry.name);
     row_text(rows, entry.country);
     row_bytes(rows, state);
     row_text(rows, entry.address);
-    if (!with_region)
-        return;
     row_text(rows, entry.region);
     row_text(rows, entry.is_group ? "group" : "chapter");
     if (entry.dissolved == 0)
@@ -359,10 +352,6 @@ static void write_lines(struct mp_writer *rows, const struct breakdown *breakdow
 /* Only HQ may publish a tally for another chapter. */
 static void write_tally(struct mp_writer *rows, const struct record *record)
 {
-    const bool newer = record->schema > TABLES_FORMER_SCHEMA;
-    const bool with_groups = record->schema >= SCHEMA_WITH_REGIONS;
-    const bool with_classes = record->schema >= SCHEMA_WITH_CLASSES;
-    const bool with_links = record->schema >= SCHEMA_WITH_LINKS;
     char mark[2 * DAY_MARK_SIZE + 1];
     uint8_t hash[HASH_SIZE];
     struct breakdown breakdown;
@@ -371,12 +360,9 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     if (tally_record_read(record->open->value[TIER_FEDERATION], &read) != OK ||
         (strcmp(record->chapter, "hq") != 0 && strcmp(record->chapter, read.tally.code) != 0))
         return;
-    begin_row(rows, record->chapter, record,
-              4u + newer + with_groups + 2u * with_classes + with_links + KINDS);
-    if (with_classes) {
-        row_bytes(rows, tally_breakdown(&read, &breakdown));
-        write_lines(rows, &breakdown);
-    }
+    begin_row(rows, record->chapter, record, 9 + KINDS);
+    row_bytes(rows, tally_breakdown(&read, &breakdown));
+    write_lines(rows, &breakdown);
     row_date(rows, read.tally.date);
     row_text(rows, read.tally.code);
     if (read.tally.at == 0)
@@ -386,22 +372,16 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     for (size_t kind = 0; kind < KINDS; kind++)
         row_bigint(rows, read.tally.active[kind]);
     write_countries(rows, &read.figures);
-    if (!newer)
-        return;
     crypto_hash_sha256(hash, read.envelope.data, read.envelope.size);
     hex_format(hash, DAY_MARK_SIZE, mark);
     row_text(rows, mark);
-    if (with_groups)
-        write_groups(rows, read.groups);
-    if (with_links)
-        row_bigint(rows, (int64_t)breakdown_linked(&breakdown, (uint32_t[KINDS]){ 0 }));
+    write_groups(rows, read.groups);
+    row_bigint(rows, (int64_t)breakdown_linked(&breakdown, (uint32_t[KINDS]){ 0 }));
 }
 
 /* Write a row for a count date that HQ has closed. */
 static void write_result(struct mp_writer *rows, const struct record *record)
 {
-    const bool with_classes = record->schema >= SCHEMA_WITH_CLASSES;
-    const bool with_members = record->schema >= SCHEMA_WITH_MEMBERS;
     json_auto_t *marks = json_object();
     struct day day;
 
@@ -415,18 +395,17 @@ static void write_result(struct mp_writer *rows, const struct record *record)
         if (json_object_set_new(marks, day.tallies[i].code, json_string(mark)) != 0)
             rows->status = NO_MEMORY;
     }
-    begin_row(rows, record->chapter, record, 3u + with_classes + with_members + KINDS);
-    if (with_classes && day.result.has_supplement)
+    begin_row(rows, record->chapter, record, 5 + KINDS);
+    if (day.result.has_supplement)
         row_bytes(rows, slice_of(day.result.breakdowns, HASH_SIZE));
-    else if (with_classes)
+    else
         row_null(rows);
     row_date(rows, day.result.terms.date);
     row_text(rows, day_purpose_name(day.result.terms.purpose));
     for (size_t kind = 0; kind < KINDS; kind++)
         row_bigint(rows, day.result.active[kind]);
     row_jsonb(rows, marks);
-    if (with_members)
-        row_bigint(rows, (int64_t)day_result_members(&day.result));
+    row_bigint(rows, (int64_t)day_result_members(&day.result));
 }
 
 /* Read only the record that a node reads. */
@@ -448,27 +427,23 @@ static void write_classes(struct mp_writer *rows, const struct record *record)
 
 const struct derived_table tables[TABLE_COUNT] = {
     { "member", RECORD_MEMBER,
-      "kind, status, name, email, mailbox, unsubscribed, country, language, joined, expires,"
-      " city, phone, external_id, notes, updated, other",
-      "chapter", write_member, ", shared_country, shared_joined", "", "member_class, ", "", "",
-      "" },
-    { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter, "",
-      ", region, type, dissolved, dissolved_into", "", "", "", "" },
+      "member_class, kind, status, name, email, mailbox, unsubscribed, country, language,"
+      " joined, expires, city, phone, external_id, notes, updated, other, shared_country,"
+      " shared_joined",
+      "chapter", write_member, "" },
+    { "chapter", RECORD_CHAPTER,
+      "name, country, state, address, region, type, dissolved, dissolved_into", "'hq'",
+      write_chapter, "" },
     { "office", RECORD_OFFICE, "body, seat, holder, appointed_by, begins, ends, other",
-      "chapter", write_office, "", "", "", "", "", "" },
+      "chapter", write_office, "" },
     { "income", RECORD_INCOME, "source, year, amount, currency, other", "chapter", write_income,
-      "", "", "", "", "", "" },
+      "" },
     { "tally", RECORD_TALLY,
-      "date, counted, counted_at, individuals, organizations, affiliates, countries", "chapter",
-      write_tally, ", mark", ", groups", "breakdown, classes, ", "", ", linked", "" },
-    { "result", RECORD_DAY, "date, purpose, individuals, organizations, affiliates, marks",
-      "chapter", write_result, "", "", "breakdowns, ", "", "", ", members" },
-    { "class", RECORD_CLASSES, "name, votes", "chapter", write_classes, "", "", "", ", name",
-      "", "" },
+      "breakdown, classes, date, counted, counted_at, individuals, organizations, affiliates,"
+      " countries, mark, groups, linked",
+      "chapter", write_tally, "" },
+    { "result", RECORD_DAY,
+      "breakdowns, date, purpose, individuals, organizations, affiliates, marks, members",
+      "chapter", write_result, "" },
+    { "class", RECORD_CLASSES, "name, votes", "chapter", write_classes, ", name" },
 };
-
-size_t tables_count(unsigned schema)
-{
-    return (size_t)TABLE_COUNT - (schema < SCHEMA_WITH_CLASSES) -
-           (schema <= TABLES_FORMER_SCHEMA);
-}

@@ -4,15 +4,12 @@
 
 #include "client/pg/node.h"
 #include "client/pg/sql.h"
-#include "client/pg/tables.h"
 
 bool unsubscriptions_keep(struct pg *pg, const char *chapter)
 {
     CLEANUP(sql_clear) PGresult *any = NULL;
     bool revoked = false;
 
-    if (pg->schema < SCHEMA_WITH_REGIONS)
-        return true;
     any =
         sql_query(pg, "SELECT FROM chapterd.member WHERE chapter = $1 AND unsubscribed LIMIT 1",
                   WITH(chapter));
@@ -31,8 +28,7 @@ bool unsubscriptions_keep(struct pg *pg, const char *chapter)
 /* Citus joins two tables only by chapter, so each step is materialized. */
 bool unsubscriptions_prune(struct pg *pg)
 {
-    return pg->schema < SCHEMA_WITH_REGIONS ||
-           sql_script(pg, "WITH kept AS MATERIALIZED (TABLE chapterd.kept_unsubscription),"
+    return sql_script(pg, "WITH kept AS MATERIALIZED (TABLE chapterd.kept_unsubscription),"
                           " needed AS MATERIALIZED (SELECT mailbox FROM chapterd.member"
                           "  JOIN kept USING (mailbox) GROUP BY mailbox"
                           "  HAVING NOT bool_or(unsubscribed))"

@@ -211,7 +211,7 @@ static bool check_all(struct pg *pg, struct proof *proof)
                                NULL);
     bool ok = held != NULL;
 
-    for (size_t i = 0; ok && i < tables_count(pg->schema); i++) {
+    for (size_t i = 0; ok && i < TABLE_COUNT; i++) {
         char statement[SQL_SIZE];
 
         (void)snprintf(
@@ -224,7 +224,7 @@ static bool check_all(struct pg *pg, struct proof *proof)
         ok = check_feed(pg, proof, proof->before.feeds[i].chapter);
     for (int row = 0; ok && row < PQntuples(held); row++)
         ok = check_feed(pg, proof, PQgetvalue(held, row, 0));
-    for (size_t i = 0; ok && i < tables_count(pg->schema); i++)
+    for (size_t i = 0; ok && i < TABLE_COUNT; i++)
         ok = check_table(pg, proof, &tables[i]);
     return ok;
 }

@@ -9,7 +9,7 @@ from counts_linked_test import fill as fill_linked
 from dated import Dated
 from federation import CLEARED, MENDED, check, main, wait_until
 from pg_lists_test import LIST, STAND_IN, SYNC, addresses, migrate
-from pg_test import SCHEMA, same, says, settle
+from pg_test import same, says, settle
 from skips import finish
 
 KINDS = ("memberships", "individuals", "organizations", "affiliates")
@@ -48,12 +48,13 @@ def fill(f):
     return ids
 
 
-def of_version_4(server, node):
-    db = server.database("view", node, init=False)
-    scripts = [f"-f{SCHEMA}/{script}.sql" for script in (1, 2, 3, 4, "rights")]
-    server.tool("psql", "-X1", "-vON_ERROR_STOP=1", *scripts, db.name)
-    db.psql("GRANT chapterd_writer TO chapterd; GRANT chapterd_reader TO sympa;"
-            "CREATE VIEW public.mine AS SELECT DISTINCT email FROM sympa, counts,"
+def of_version_4(f, server):
+    first = server.database("view", f.hq).start().in_step()
+    same(sync(f, first, "--start", "all")[1], 2)
+    first.stop()
+    db = first.in_schema(4)
+    first.pg("leave")
+    db.psql("CREATE VIEW public.mine AS SELECT DISTINCT email FROM sympa, counts,"
             " counts_by_chapter, counts_by_country, growth, persons, closed_tallies, chapter;"
             "GRANT SELECT ON public.mine TO sympa")
     return db
@@ -93,13 +94,11 @@ def compare_counts(db):
 
 
 def revoke_and_migrate(f, db):
-    same(sync(f, db, "--start", "all")[1], 2)
     f.nodes["be"].stop()
     f.hq.ctl("chapters", "revoke", "be")
-    says(sync(f, db.in_step())[0], "members of revoked chapters stay")
-    says(db.pg("status"), "keep members of revoked chapters on mailing lists")
+    says(sync(f, db)[0], "the list was not changed")
     same(migrate(db), 4)
-    same(compare_counts(db), (5, 4, 2))
+    same(compare_counts(db.start().in_step()), (5, 4, 2))
     same(addresses(db), ["ann", "luc", "sam"])
     same(db.column("SELECT email FROM sympa ORDER BY 1"), db.column("TABLE public.mine ORDER BY 1"))
     run, subscribers = sync(f, db)
@@ -146,21 +145,17 @@ def unsubscriptions_outlast_the_purge(f, db, ids):
 def test_chapters_change():
     with Dated() as f, postgres.Server() as server:
         ids = fill(f)
-        db = of_version_4(server, f.hq).start().in_step()
+        db = of_version_4(f, server)
         revoke_and_migrate(f, db)
         purge(f, db, ids)
         unsubscriptions_outlast_the_purge(f, db, ids)
 
 
-def migrated(server, node, version, warning):
-    db = server.database(node.code, node, init=False)
-    scripts = [f"-f{SCHEMA}/{script}.sql" for script in (*range(1, version + 1), "rights")]
-    server.tool("psql", "-X1", "-vON_ERROR_STOP=1", *scripts, db.name)
-    db.psql("GRANT chapterd_writer TO chapterd; GRANT chapterd_reader TO sympa")
-    db.start().proves()
-    says(db.pg("status"), warning)
+def migrated(server, node, version):
+    db = server.database(node.code, node).start().in_step().in_schema(version)
     same(migrate(db), version)
-    return db
+    db.pg("verify")
+    return db.start()
 
 
 def gauge_shows(node, members):
@@ -169,7 +164,7 @@ def gauge_shows(node, members):
 
 
 def recipes_work(db):
-    with open(SCHEMA + "/../../doc/chapterd-pg.8.md", encoding="utf-8") as file:
+    with open(postgres.SCHEMA + "/../../doc/chapterd-pg.8.md", encoding="utf-8") as file:
         recipes = [line for line in file if line.startswith("SELECT") and "members" in line]
     same([db.psql(recipe, "sympa").stdout.split() for recipe in recipes],
          [["6"], ["DE|3", "FR|3"], [DATE + "|6|"]])
@@ -182,8 +177,7 @@ def test_linked_members():
         f.signed(DATE)
         f.hq.ctl("days", "close", DATE)
         settle(f)
-        for db in (migrated(server, f.nodes["lu"], 6, "counts linked members twice"),
-                   migrated(server, f.nodes["de"], 7, "but lacks the view closed_counts"),
+        for db in (migrated(server, f.nodes["lu"], 6), migrated(server, f.nodes["de"], 7),
                    server.database("view", f.hq).start()):
             db.proves()
             totals = db.node.ask("counts")

@@ -8,7 +8,7 @@ import postgres
 from dated import Dated
 from federation import main
 from pg_lists_test import migrate
-from pg_test import SCHEMA, same, says, settle
+from pg_test import same, says, settle
 from skips import finish
 
 DATE = "2031-07-01"
@@ -67,16 +67,11 @@ def test_classes():
     with Dated() as f, postgres.Server() as server:
         count(f)
         outsider.compare(f.hq, DATE)
-        db = server.database("view", f.hq, init=False)
-        scripts = [f"-f{SCHEMA}/{script}.sql" for script in (1, 2, 3, 4, 5, "rights")]
-        server.tool("psql", "-X1", "-vON_ERROR_STOP=1", *scripts, db.name)
-        db.psql("GRANT chapterd_writer TO chapterd; GRANT chapterd_reader TO sympa")
-        db.start().proves()
-        says(db.pg("status"), "lacks the member classes")
+        db = server.database("view", f.hq).start().in_step().in_schema(5)
         same(migrate(db), 5)
         compare(db)
         f.hq.ctl("classes", "set", "senior=", "fellow=vote")
-        db.proves()
+        db.start().proves()
         compare(db)
         same(db.psql("TABLE chapterd.closed_tallies_by_class", "sympa").stdout.count("\n"), 5)
 

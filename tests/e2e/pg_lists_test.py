@@ -10,11 +10,11 @@ import subprocess
 
 import postgres
 from federation import MENDED, Federation, check, main, wait_until
-from pg_test import SCHEMA, same, says, settle
+from pg_test import same, says, settle
 from skips import finish
 
 LIST = "members@lists.example.org"
-SYNC = os.path.join(SCHEMA, "..", "sync-mailman")
+SYNC = os.path.join(postgres.SCHEMA, "..", "sync-mailman")
 STAND_IN = """#!/bin/sh
 cd "$(dirname "$0")" && touch list && export LC_ALL=C
 parse() { sed '/^#/d; s/.*<//; s/>.*//'; }
@@ -121,20 +121,19 @@ def samples(db):
                    " ('canary|' || encode('canary', 'hex'))").stdout.strip()
 
 
-def of_version(version, server, like):
-    db = server.database("old%d" % version, like.node, init=False)
-    for script in [*range(1, version + 1), "rights"]:
-        server.tool("psql", "-X1", "-vON_ERROR_STOP=1", "-f", f"{SCHEMA}/{script}.sql", db.name)
-    db.copy_rows(like, "record", "position", "heard", "member", "chapter")
-    db.psql("UPDATE about SET node = 'hq', federation = '%s'; ANALYZE;"
-            "CREATE VIEW public.mine AS SELECT email, packed FROM recipients JOIN record USING (id)"
-            % like.node.status()["node"]["federation"])
+def of_version(version, like):
+    db = like.in_schema(version)
+    db.psql("ANALYZE; CREATE VIEW public.mine AS"
+            " SELECT email, packed FROM recipients JOIN record USING (id)")
     check(samples(db) != "0", "the older schema has samples")
     return db
 
 
 def migrate(db):
-    """Run init, check that columns and privileges are kept, and return the former version."""
+    """Check that only init accepts the database, and that it keeps columns and privileges.
+    Return the former version."""
+    for command in ["run"], ["status"], ["verify", "--repair"], ["leave"]:
+        says(db.pg(*command, code=1), "chapterd-pg -s %s init" % db.node.socket)
     query = ("SELECT attrelid::regclass, attnum, attname, atttypid, attcollation, attacl, relacl"
              " FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE attnum > 0"
              " AND relnamespace IN ('chapterd'::regnamespace, 'public'::regnamespace)")
@@ -152,8 +151,7 @@ def test_migration_and_samples():
         db = server.database("view", f.hq).start().in_step()
         db.psql("ANALYZE")
         same(samples(db), "0")
-        whole, partial = of_version(3, server, db), of_version(2, server, db)
-        says(whole.pg("verify"), "incomplete mailing list")
+        whole, partial = of_version(3, db), of_version(2, db)
         same(migrate(whole), 3)
         same(whole.psql("SELECT count(DISTINCT email) FROM public.mine").stdout, "3\n")
         same((addresses(whole), samples(whole)), (addresses(db), "0"))

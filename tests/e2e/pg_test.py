@@ -14,7 +14,6 @@ from dated import Dated
 from federation import CLEARED, MENDED, Failed, Federation, check, main, wait_until
 from skips import finish
 
-SCHEMA = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "client", "pg", "schema")
 FIELDS = "id, chapter, kind, status, name, email, country, language, joined, expires, seq"
 
 
@@ -309,16 +308,6 @@ def seats_and_days(db):
         same([list(row.values()) for row in db.rows(query)], wanted)
 
 
-def of_version_1(server, name, like):
-    """What the first schema has room for, of another database."""
-    db = server.database(name, like.node, init=False)
-    for script in ("1.sql", "rights.sql"):
-        server.tool("psql", "-X1", "-vON_ERROR_STOP=1", "-f", os.path.join(SCHEMA, script), name)
-    db.copy_rows(like, "record", "position", "member", "chapter")
-    db.psql("UPDATE about SET node = 'hq', federation = '%s'" % like.node.status()["node"]["federation"])
-    return db
-
-
 def any_value_has_a_place(db):
     """No chapterd signs such records; another implementation may."""
     odd = {"country": "France", "email": "a@" + os.urandom(4000).hex(), "joined": "2023-02-30", "kind": 7,
@@ -347,7 +336,7 @@ def test_migration():
         f.signed("2031-07-01")
         settle(f)
         seats_and_days(db)
-        old = of_version_1(server, "old", db)
+        old = db.in_schema(1)
         says(old.pg("run", code=1), "must be migrated")
         old.psql("CREATE TABLE tally ()")  # one that fails leaves nothing behind
         old.pg("init", code=1, PGUSER="postgres")
@@ -356,7 +345,7 @@ def test_migration():
         old.pg("verify")
         seats_and_days(old.start())
         catalogue_and_rights(old)
-        any_value_has_a_place(of_version_1(server, "odd", db))
+        any_value_has_a_place(db.in_schema(1, "odd"))
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@ import tempfile
 from federation import BIN, SLOW, check, die_with_parent, wait_until
 from skips import skip
 
+SCHEMA = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../client/pg/schema")
 PROGRAM = os.path.join(BIN, "chapterd-pg")
 PASSWORD = "not on the command line"
 FOUND = sorted(glob.glob("/usr/lib/postgresql/*/bin/initdb")) or [shutil.which("initdb")]
@@ -131,14 +132,21 @@ class Database:
     def column(self, query):
         return [next(iter(row.values())) for row in self.rows(query)]
 
-    def copy_rows(self, source, *tables):
-        """Fill tables of an older schema from a newer database, without the newer columns."""
-        for table in tables:
-            columns = self.psql("SELECT string_agg(attname, ', ') FROM pg_attribute WHERE attnum > 0"
-                                " AND attrelid = 'chapterd.%s'::regclass" % table).stdout.strip()
+    def in_schema(self, version, name=None):
+        """Return a copy of this database with an older schema, without the newer columns."""
+        old = self.server.database(name or "%s_%d" % (self.name, version), self.node, init=False)
+        scripts = [f"-f{SCHEMA}/{script}.sql" for script in (*range(1, version + 1), "rights")]
+        self.server.tool("psql", "-X1", "-vON_ERROR_STOP=1", *scripts, old.name)
+        for table in old.psql("SELECT tablename FROM pg_tables WHERE schemaname = 'chapterd'"
+                              " AND tablename <> 'about'").stdout.split():
+            columns = old.psql("SELECT string_agg(attname, ', ') FROM pg_attribute WHERE attnum > 0"
+                               " AND attrelid = 'chapterd.%s'::regclass" % table).stdout.strip()
             copy = "COPY chapterd.%s (%s)" % (table, columns)
-            rows = source.psql(copy + " TO STDOUT").stdout
-            self.psql("%s FROM STDIN;\n%s\\.\n" % (copy, rows))
+            old.psql("%s FROM STDIN;\n%s\\.\n" % (copy, self.psql(copy + " TO STDOUT").stdout))
+        old.psql("UPDATE about SET node = '%s', federation = '%s'%s" % (
+            self.node.code, self.node.status()["node"]["federation"],
+            ", incomplete = NULL" * (version >= 4)))
+        return old
 
     def pg(self, *args, code=0, **env):
         run = subprocess.run([PROGRAM, "-s", self.node.socket, *args], env={**self.env, **env},

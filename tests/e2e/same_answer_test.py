@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 """chapterctl, the web UI, the metrics and SQL give the same figures."""
 
-import os
 import re
 
 import postgres
@@ -11,7 +10,6 @@ from federation import MENDED, check, main, wait_until
 from page_server import page_of
 from skips import skip
 
-SCHEMA = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../client/pg/schema")
 KINDS = ("memberships", "individuals", "organizations", "affiliates")
 TOTALS = dict(memberships=9, individuals=7, organizations=1, affiliates=1, countries=1, revoked=2)
 COUNTRIES = {"": 4, "FR": 4, "US": 1}
@@ -112,16 +110,11 @@ def compare_page(node):
             wait_until(lambda: text in " ".join(browser.sees("main").text.split()), 60, text)
 
 
-def of_version_2(server, like):
+def of_version_2(like):
     """Copy a database into schema 2, and add a view such as a user might have made."""
-    db = server.database("old", like.node, init=False)
-    for script in ("1.sql", "2.sql", "rights.sql"):
-        server.tool("psql", "-X1", "-vON_ERROR_STOP=1", "-f", os.path.join(SCHEMA, script), "old")
-    db.copy_rows(like, "record", "position", "member", "chapter", "office", "income", "tally")
-    db.psql("UPDATE about SET node = 'hq', federation = '%s';"
-            " CREATE VIEW public.mine AS SELECT country, joined"
-            " FROM counts_by_country, growth; GRANT SELECT ON public.mine TO sympa"
-            % like.node.status()["node"]["federation"])
+    db = like.in_schema(2)
+    db.psql("CREATE VIEW public.mine AS SELECT country, joined FROM counts_by_country, growth;"
+            " GRANT SELECT ON public.mine TO sympa")
     return db
 
 
@@ -135,16 +128,13 @@ def migrate(old):
     before = columns_of(old)
     check("LU|3" in old.psql("TABLE counts_by_country").stdout, "schema 2 counts differently")
     old.psql("DELETE FROM member WHERE chapter = 'lu'")
-    check("chapterd-pg -s %s init" % old.node.socket in old.pg("verify", "--repair").stderr,
+    check("chapterd-pg -s %s init" % old.node.socket in old.pg("run", code=1).stderr,
           "it asks for the migration")
-    old.node.ctl("members", "add", "name=Pending", "status=pending")
-    old.start()
-    wait_until(lambda: old.column("SELECT name FROM member WHERE status = 'pending'"), MENDED,
-               "schema 2 is kept up to date")
     same(old.init()["former_version"], 2)
+    old.start()
     old.node.ctl("members", "add", "name=Left", "status=left", "country=FR")
     wait_until(lambda: old.column("SELECT shared_country FROM member WHERE status = 'left'") ==
-               ["FR"], MENDED, "the running program fills the new columns")
+               ["FR"], MENDED, "the new columns are filled")
     check(before < columns_of(old), "every column keeps its place and type")
     same(set(old.column("SELECT country FROM public.mine")), {None, "FR", "US"})
     old.pg("verify")
@@ -161,7 +151,7 @@ def test_same_figures():
             compare_sql(db.in_step())
             compare_metrics(db.node)
         compare_page(f.hq)
-        migrate(of_version_2(server, at_hq))
+        migrate(of_version_2(at_hq))
 
 
 def test_figures_say_what_they_lack():
