@@ -429,15 +429,17 @@ static enum exit_code request_packed(struct session *session, const char *comman
     if (code != CHAPTERD_OK)
         return report(session, code);
     *out_result = slice_of(result, size);
-    return check_age(session, command, *out_result);
+    return EXIT_OK;
 }
 
 enum exit_code session_request(struct session *session, const char *command, json_t *args,
                                json_t **out_result)
 {
     struct slice result = SLICE_NONE;
-    const enum exit_code code = request_packed(session, command, args, &result);
+    enum exit_code code = request_packed(session, command, args, &result);
 
+    if (code == EXIT_OK)
+        code = check_age(session, command, result);
     return code == EXIT_OK ? unpack(session, result, out_result) : code;
 }
 
@@ -498,12 +500,14 @@ json_t *session_try(const struct session *session, const char *command, json_t *
 {
     struct options options = *session_options(session);
     CLEANUP(session_close) struct session *own = NULL;
+    struct slice reply = SLICE_NONE;
     json_t *result = NULL;
 
+    /* check_age() does not apply, because it would drop a warning without a word. */
     options.silent = true;
-    if (session_open(&options, &own) != OK ||
-        session_request(own, command, args, &result) != EXIT_OK)
-        result = NULL;
+    if (session_open(&options, &own) == OK &&
+        request_packed(own, command, args, &reply) == EXIT_OK)
+        result = json_mp_read(reply);
     json_decref(args);
     return result;
 }
