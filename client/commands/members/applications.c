@@ -146,8 +146,8 @@ static enum exit_code find_questions(struct waiting *waiting)
 /* Add the rows for this node's members who have the status. */
 static enum exit_code find_waiting(struct waiting *waiting, const char *status)
 {
-    json_auto_t *args = json_pack("{s:s, s:s, s:b, s:s}", "by", "id", "chapter", waiting->own,
-                                  "private", true, "status", status);
+    json_auto_t *args =
+        json_pack("{s:s, s:s, s:s}", "by", "id", "chapter", waiting->own, "status", status);
     CLEANUP(pages_done)
     struct pages pages = pages_of(waiting->rows.session, "members.list", args);
     struct mp_reader members;

@@ -126,7 +126,7 @@ static enum exit_code ask(struct walk *walk)
     CLEANUP(mp_writer_done) struct mp_writer writer = { 0 };
 
     mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);
-    mp_write_map(&writer, 3U + walk->own->chapter_view + walk->by_id +
+    mp_write_map(&writer, 2U + walk->own->chapter_view + walk->by_id +
                               (walk->cursor[0] != '\0') + (walk->like.size > 0));
     if (walk->by_id)
         mp_write_key_text(&writer, "by", "id");
@@ -140,7 +140,6 @@ static enum exit_code ask(struct walk *walk)
     mp_write_key_uint(&writer, "limit", CONTROL_PAGE_ROWS_MAX);
     if (walk->own->chapter_view)
         mp_write_key_bool(&writer, "own", true);
-    mp_write_key_bool(&writer, "private", true);
     if (writer.status != OK) {
         report_error(session_options(walk->session), NULL, "out of memory");
         return EXIT_FAILED;

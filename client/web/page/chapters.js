@@ -62,7 +62,7 @@ export async function askChapters() {
     const entries = byCode(roster.chapters, "chapter");
     const healths = byCode(health, "chapter");
     const counted = byCode(counts.rows, "key");
-    const apart = byCode([...counts.group_rows ?? [], ...counts.revoked_rows ?? []], "key");
+    const apart = byCode([...counts.group_rows, ...counts.revoked_rows], "key");
     const nodes = status.feeds.map((feed) => {
         const entry = entries.get(feed.chapter) ?? {};
         const { memberships = 0, individuals = 0, organizations = 0, affiliates = 0 } =

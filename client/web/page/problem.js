@@ -103,9 +103,9 @@ function describe(code, answer, effect) {
  * answer is the reply's body, or the result of one failed change. */
 export class Problem extends Error {
     constructor(code, answer, effect = "writes") {
-        /* Older daemons give a failed change no code. */
+        /* A skipped transfer has no code. */
         const translated = answer.error !== undefined && code !== DAEMON_SILENT &&
-            answer.code === undefined && answer.ok === undefined && answer.at === undefined;
+            answer.code === undefined && answer.ok === undefined;
 
         super(translated ? answer.error : describe(code, answer, effect).filter(Boolean).join(" "));
         this.code = code;
