@@ -243,7 +243,6 @@ static inline bool again_write_message(struct slice message, struct mp_writer *w
     const struct sign_key key = again_key();
     union {
         struct wire_beat beat;
-        struct wire_vector vector;
         struct wire_want want;
         struct wire_credit credit;
         struct wire_evidence evidence;
@@ -287,11 +286,6 @@ static inline bool again_write_message(struct slice message, struct mp_writer *w
         if (wire_read_beats(message, &as.beats) != OK)
             return false;
         wire_write_beats(writer, &as.beats);
-        return true;
-    case WIRE_VECTOR:
-        if (wire_read_vector(message, &as.vector) != OK)
-            return false;
-        wire_write_vector(writer, as.vector.hash);
         return true;
     case WIRE_WANT:
         if (wire_read_want(message, &as.want) != OK)
