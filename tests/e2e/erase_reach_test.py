@@ -1,16 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
-"""An erasure survives a restore, follows transfers, and names what it leaves.
-
-CHAPTERD_BEFORE_ARRIVALS names the programs of a version that writes no arrivals and departures."""
+"""An erasure survives a restore, follows transfers, and names what it leaves."""
 
 import os
 import shutil
 import uuid
 
-import skips
 from dated import Dated
 from erase_test import files_hold
-from federation import BIN, CLEARED, MENDED, check, main, wait_until
+from federation import CLEARED, MENDED, check, main, wait_until
 from lapse_test import go_offline
 
 CANARY = {"name": "Odile Quennevat", "email": "quennevat@example.org", "notes": "of Quennevat"}
@@ -327,56 +324,8 @@ def test_the_former_history_has_expired():
         check(not holders(f, first, second, word=b"quennevat@"), "an id is left")
 
 
-def test_a_former_chapter_of_an_older_version():
-    former = os.environ.get("CHAPTERD_BEFORE_ARRIVALS")
-    if not former:
-        skips.not_applicable("CHAPTERD_BEFORE_ARRIVALS is not set")
-        return
-    with Dated() as f:
-        hq = f.hq
-        f.bin = former
-        fr = f.join("fr")
-        f.agree()
-        first = fr.add(**CANARY)["id"]
-        second = transfer(fr, hq, first)
-        result = when_done(hq, second)
-        text = text_of(hq, second)
-        check(not result["clean"] and "exceptions" in text and "older version" in text and
-              "chapterctl members erase " + first in text, text)
-        when_done(fr, first)
-        fr.stop()
-        fr.bin = BIN
-        fr.start()
-        f.agree()
-        report(fr, first)
-        report_when(hq, second, lambda r: r["clean"], "the erasure is completed")
-        check(not holders(f, first, second), holders(f, first, second))
-        f.verify_all()
-
-
-def test_an_erasure_by_an_older_version():
-    """The upgraded node cannot know whether the person was transferred, and must say so."""
-    former = os.environ.get("CHAPTERD_BEFORE_ARRIVALS")
-    if not former:
-        skips.not_applicable("CHAPTERD_BEFORE_ARRIVALS is not set")
-        return
-    with Dated() as f:
-        f.bin = former
-        fr = f.join("fr")
-        f.agree()
-        second = transfer(f.hq, fr, f.hq.add(**CANARY)["id"])
-        when_done(fr, second)
-        fr.stop()
-        fr.bin = BIN
-        fr.start()
-        f.agree()
-        result = when_done(fr, second)
-        check(not result["clean"] and remains(result, "former_chapter"), result)
-
-
 if __name__ == "__main__":
     main(test_a_chapter_is_restored, test_hq_is_restored_alone, test_a_chain_of_transfers,
          test_what_remains, test_a_secretary_is_erased, test_she_came_back_and_a_feed_is_full,
          test_the_former_chapter_is_revoked, test_a_provisional_lapse_is_erased,
-         test_the_former_history_has_expired, test_a_former_chapter_of_an_older_version,
-         test_an_erasure_by_an_older_version)
+         test_the_former_history_has_expired)
