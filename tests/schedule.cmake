@@ -11,7 +11,7 @@ set(long_tests "e2e_.*bench" sim_large "sim_bugs.*" e2e_churn_test e2e_strangers
 set(unsanitized_tests style samples "unit_(checker|pages|reader)" ".*bench"
     "golden_(fields|languages|links|manpage|presets|service|version)_test"
     "e2e_(claims|commands|demo|explain|group|guides|idle|keys|moves|operator)_test.*"
-    "e2e_(readme|terminal|tiers|trust|long_line|model|unreachable|upgrade)_test.*"
+    "e2e_(readme|terminal|tiers|trust|long_line|model|unreachable|upgrade|upgrade_older)_test.*"
     "e2e_(api_generated|api_recipes|big_year|building|container|newcomer)_test.*"
     "e2e_web_(actions|days|doubts|download|federation|frame|guides|import|member)_test"
     "e2e_web_(problems|proxy|settings|signin|table|year)_test.*")

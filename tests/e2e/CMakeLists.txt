@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: MPL-2.0
 # End-to-end tests run real daemons over real sockets.  Each NAME_test.py is the test e2e_NAME_test.
-# A file runs in full by default unless it is listed in slow_files or has a quick_NAME list.
+# A file runs in full by default unless it is in slow_files, or has a list quick_NAME or slow_NAME.
+# A case that needs a release before the last one must be slow, because those take long to build.
 
 # These files run only with tests/run --full.
 set(slow_files merger churn claims crash hostile_peer idle long_line outside parents pg_once pg_stalls
     api_generated container host model gate_model source_fetch hq_keys_recovery catch_up
-    applications_many first_number
+    applications_many applications_unmerge_upgrade first_number links_upgrade upgrade_older
     dissolve_aftermath pg_chapters pg_classes same_answer silence size trouble unreachable upgrade
     web_actions web_applications web_classes web_days web_doubts web_download web_federation web_frame
     web_import web_member web_merge web_new_year web_problems web_proxy web_settings web_signin
@@ -20,7 +21,6 @@ set(quick_applications_unmerge_class test_an_approval_during_the_merge)
 set(quick_applications_unmerge_erase test_the_other_person_is_not_taken_for_the_erased_one)
 set(quick_applications_unmerge_restore test_every_pair_of_answers
     test_a_backup_older_than_the_members)
-set(quick_applications_unmerge_upgrade test_every_pair_of_answers)
 set(quick_backup_download test_who_may_download test_the_reminder)
 set(quick_big_year test_a_backup_after_a_count_of_everyone)
 set(quick_clock test_a_chapter_that_starts_ahead_loses_nothing test_hq_a_month_ahead_opens_nothing)
@@ -70,6 +70,14 @@ set(quick_trust test_revoked test_who_was_away_goes_back test_suspended test_app
 set(quick_voters test_review_and_list)
 set(quick_web_year test_a_secretarys_year)
 
+# Only the listed cases of these files form e2e_NAME_test_slow.
+set(slow_homes test_a_date_that_version_1_8_opened)
+set(slow_import_paid test_lists_go_on_after_an_upgrade)
+set(slow_import_stale test_edits_under_an_older_version
+    test_notes_that_an_older_version_has_ignored)
+set(slow_own_fields test_marks_under_the_old_name_hold)
+set(slow_undated test_an_upgrade_changes_nobody)
+
 function(add_e2e_test name labels file)
     chapterd_register_test(e2e_${name} "${labels}" /usr/bin/python3 ${file} ${ARGN})
     set_tests_properties(e2e_${name} PROPERTIES TIMEOUT 600)
@@ -80,6 +88,9 @@ foreach(file IN LISTS files)
     string(REGEX REPLACE ".*/(.*)_test\\.py$" "\\1" name ${file})
     if(name IN_LIST slow_files)
         add_e2e_test(${name}_test "e2e;slow" ${file})
+    elseif(DEFINED slow_${name})
+        add_e2e_test(${name}_test e2e ${file} --except ${slow_${name}})
+        add_e2e_test(${name}_test_slow "e2e;slow" ${file} ${slow_${name}})
     else()
         add_e2e_test(${name}_test e2e ${file} ${quick_${name}})
         if(DEFINED quick_${name})

@@ -3,7 +3,6 @@
 
 from applying import becomes, linked, record, sign_up
 from federation import Federation, check, main
-from former import former_programs
 from unmerging import answer, has_links, merge, settle, undo
 
 
@@ -229,35 +228,9 @@ def test_the_kept_person_was_approved_before():
         check(terms(hq, anna) == ("individual", None), record(hq, anna))
 
 
-def test_a_chapter_of_version_1_8():
-    """It leaves the other person's member with the kept record."""
-    former = former_programs("1.8.0")
-    if former is None:
-        return
-    with Federation() as f:
-        hq = f.hq
-        f.bin = former
-        fr = f.join("fr")
-        hq.ctl("classes", "set", "student=no-vote")
-        f.agree()
-        member = enter(fr, "Bert", member_class="student", kind="affiliate")
-        anna, bert = sign_up(hq, "Anna", "fr"), sign_up(hq, "Bert", "fr")
-        becomes(hq, bert, kind="affiliate")
-        becomes(hq, anna, answers="fr:pending")
-        merge(hq, anna, bert)
-        has_links(fr, [anna])
-        linked(fr, anna, id=member, name="Anna", hq_link="home")
-        undo(hq, anna, bert)
-        linked(fr, anna, hq_version=record(hq, anna)["hq_version"])
-        settle(hq, fr)
-        f.agree()
-        check(terms(hq, anna) == ("individual", None), record(hq, anna))
-
-
 if __name__ == "__main__":
     main(test_the_kept_person_gets_their_own_class, test_the_undo_is_no_first_answer,
          test_a_merge_is_no_first_answer, test_an_approval_that_hq_had_not_seen,
          test_an_approval_during_the_merge, test_the_link_was_the_home_already,
          test_hq_sees_the_approval_only_after_the_undo,
-         test_hq_decides_before_the_chapter_is_back, test_the_kept_person_was_approved_before,
-         test_a_chapter_of_version_1_8)
+         test_hq_decides_before_the_chapter_is_back, test_the_kept_person_was_approved_before)

@@ -7,8 +7,8 @@ import itertools
 import restores
 from applying import becomes, linked, sign_up
 from erase_reach_test import holders, when_done
-from federation import BIN, CLEARED, MENDED, Federation, check, main, wait_until
-from former import former_programs
+from federation import CLEARED, MENDED, Federation, check, main, wait_until
+from former import former_programs, restart, upgrade_all
 from unmerging import (ANSWERS, answer, answered_pairs, has_links, has_rows, merge, rows, settle,
                        undo)
 
@@ -17,12 +17,6 @@ from unmerging import (ANSWERS, answer, answered_pairs, has_links, has_rows, mer
 def old_federation(former):
     with Federation().using(former) as f:
         yield f, f.hq, f.join("fr")
-
-
-def restart(node, programs=BIN):
-    node.stop()
-    node.bin = programs
-    node.start()
 
 
 def test_every_pair_of_answers():
@@ -62,8 +56,7 @@ def test_a_restore_from_before_the_merge():
         for pair in pairs:
             merge(hq, *pair)
         has_links(fr, [keep for keep, _ in pairs])
-        restart(hq)
-        restart(fr)
+        upgrade_all(f)
         settle(hq, fr)
         f.agree()
         restores.go_back(fr)
@@ -74,8 +67,8 @@ def test_a_restore_from_before_the_merge():
 
 
 def test_merges_of_both_versions():
-    """The history is read again after each downgrade, and only HQ's merges are undone."""
-    if not (former := former_programs("1.8.0")):
+    """The chapter has gone back and forth between 1.8.0 and 1.9.0.  Only HQ's merges are undone."""
+    if not (former := former_programs("1.8.0")) or not (later := former_programs("1.9.0")):
         return
     with old_federation(former) as (f, hq, fr):
         names = "Anna", "Twin", "Bert", "Carl", "Dora"
@@ -85,11 +78,11 @@ def test_merges_of_both_versions():
         answer(fr, bert, "pending", "tags=board")
         answer(fr, carl, "left", "mail=no")
         linked(fr, dora)
-        restart(hq)
+        restart(hq, later)
         people = [anna, twin, bert, carl, dora]
         steps = []
-        for programs, keep, other in ((former, anna, twin), (former, bert, anna), (BIN, carl, bert),
-                                      (former, dora, carl)):
+        for programs, keep, other in ((former, anna, twin), (former, bert, anna),
+                                      (later, carl, bert), (former, dora, carl)):
             restart(fr, programs)
             steps.append((keep, other, rows(fr)))
             merge(hq, keep, other)
@@ -97,7 +90,7 @@ def test_merges_of_both_versions():
             has_links(fr, people)
             settle(hq, fr)
         merged = rows(fr)
-        restart(fr)
+        upgrade_all(f)
         settle(hq, fr)
         has_rows(fr, merged)
         for keep, other, before in reversed(steps):
@@ -120,8 +113,7 @@ def test_the_kept_record_never_applied():
             merge(hq, keep, other)
             linked(fr, keep)
         has_links(fr, [keep for keep, _ in pairs])
-        restart(hq)
-        restart(fr)
+        upgrade_all(f)
         for pair in pairs:
             undo(hq, *pair)
         has_rows(fr, before)
@@ -146,8 +138,7 @@ def test_the_history_loses_the_values_that_filled_blanks_at_hq():
         merge(hq, anna, other)
         linked(fr, anna, email="quennevat@example.org")
         answer(fr, anna, "active", "phone=5550102")
-        restart(hq)
-        restart(fr)
+        upgrade_all(f)
         undo(hq, anna, other)
         linked(fr, anna, email=None, phone="5550102")
         check(holders(f), "the test is void")
@@ -176,8 +167,7 @@ def test_the_upgrade_leaves_an_undone_merge_alone():
         before = rows(fr)
         merge(hq, carl, dora)
         has_links(fr, [anna, bert, carl])
-        restart(hq)
-        restart(fr)
+        upgrade_all(f)
         undo(hq, carl, dora)
         has_rows(fr, before)
         settle(hq, fr)
@@ -186,10 +176,9 @@ def test_the_upgrade_leaves_an_undone_merge_alone():
 
 def test_a_link_that_has_come_back():
     """HQ has merged in the wrong direction first.  The link has then moved twice."""
-    if not (former := former_programs("1.8.0")):
+    if not (former := former_programs("1.8.0")) or not (later := former_programs("1.9.0")):
         return
-    with Federation() as f:
-        hq, fr = f.hq, f.join("fr")
+    with old_federation(later) as (f, hq, fr):
         anna, bert = hq.add(name="Anna")["id"], sign_up(hq, "Bert", "fr")
         member = answer(fr, bert, "active", "phone=5550100")
         before = rows(fr)
@@ -199,8 +188,8 @@ def test_a_link_that_has_come_back():
         has_rows(fr, before)
         merge(hq, bert, anna)
         f.agree()
-        restart(fr, former)
-        restart(fr)
+        restart(fr, former)  # so that the upgrade has to read the history
+        upgrade_all(f)
         undo(hq, bert, anna)
         settle(hq, fr)  # a member would first ask for HQ's entry, and only then be separated
         settle(hq, fr)

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 """Days between real daemons: midnight in and out of touch, wrong clocks, closing, the certificate,
-dues, growth and rolls.
-
-CHAPTERD_BEFORE_DAYS names the programs of a version that knows no days."""
+dues, growth and rolls."""
 
 import hashlib
 import json
@@ -14,8 +12,7 @@ import sys
 import uuid
 
 from dated import Dated
-from federation import BIN, CLEARED, HEARD, Node, check, fit_marker, main, wait_until
-from skips import not_applicable
+from federation import CLEARED, HEARD, Node, check, fit_marker, main, wait_until
 
 CHECKER = os.path.join(os.path.dirname(__file__), "..", "..", "proto", "check_certificate.py")
 JULY, AUGUST, SEPTEMBER = "2031-07-01", "2031-08-01", "2031-09-01"
@@ -329,41 +326,9 @@ def test_a_roll():
         f.check_logs()
 
 
-def test_with_a_version_that_knows_no_days():
-    former = os.environ.get("CHAPTERD_BEFORE_DAYS")
-    if not former:
-        not_applicable("CHAPTERD_BEFORE_DAYS does not name an older version to test against")
-        return
-    with Dated() as f:
-        fr = f.join("fr")
-        f.bin = former
-        lu = f.join("lu")
-        f.hq.ctl("days", "declare", JULY, "--for", "election")
-        fill(fr, 3, expires="2031-08-10")
-        fill(lu, 2)
-        f.agree()
-        f.pass_to(JULY)
-        equal(column(f.signed(JULY, missing=["lu"]), "problem")["lu"], "older")
-        equal(f.hq.json("days", "close", JULY, "--without", "lu")["memberships"], 5)
-        path = certificate(f.hq, JULY)
-        f.hq.stop()
-        f.hq.bin = former
-        f.pass_to("2031-08-20")
-        f.hq.start()
-        f.bin = BIN
-        qc = f.join("qc")
-        fr.ctl("members", "lapse")  # waits for no day
-        f.agree()
-        equal(f.hq.json("counts")["memberships"], 2)
-        equal(bytes_of(certificate(qc, JULY)), bytes_of(path))
-        f.verify_all()
-        f.check_logs()
-
-
 if __name__ == "__main__":
     main(test_the_warning_of_lapses_follows_the_members, test_declared_again,
          test_a_day_with_dues, test_three_months_without_hq, test_wrong_clocks,
          test_a_false_tally_is_seen_everywhere, test_who_hears_of_days_after_they_were,
          test_a_machine_that_was_set_back_counts_again,
-         test_a_full_chapter_signs_and_a_revoked_one_is_left_out, test_a_roll,
-         test_with_a_version_that_knows_no_days)
+         test_a_full_chapter_signs_and_a_revoked_one_is_left_out, test_a_roll)

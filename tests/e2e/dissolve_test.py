@@ -7,7 +7,7 @@ import os
 from erase_reach_test import holders, remains, transfer, when_done
 from erase_test import files_hold
 from federation import BIN, CLEARED, MENDED, Federation, check, main, wait_until
-from former import each_release
+from former import former_programs
 from hq_restore_test import back_up, recover, restore
 
 KEPT = {"joined": "2019-03-04", "expires": "2099-05-06", "country": "BE"}
@@ -141,7 +141,7 @@ def test_members_are_passed_on():
 
 
 def test_with_a_former_bystander():
-    for former in each_release().values():
+    if former := former_programs():
         pass_members_on(former)
 
 

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Find the programs of earlier releases, for the tests of upgrades."""
+"""Find the programs of earlier releases, and upgrade nodes that run them.
+
+Only the last release runs beside today's programs.  A case about an older one writes data with it,
+and then upgrades every node."""
 
 import filecmp
 import os
@@ -29,6 +32,21 @@ def former_programs(version=LAST):
     return directory
 
 
-def each_release():
-    """Return {version: directory} for the releases that this run has."""
-    return {version: directory for version in RELEASES if (directory := former_programs(version))}
+def releases_before_last():
+    """Return the directories of those that this run has."""
+    return [directory for version in RELEASES[1:] if (directory := former_programs(version))]
+
+
+def restart(node, programs=BIN):
+    node.stop()
+    node.bin = programs
+    node.start()
+
+
+def upgrade_all(federation):
+    """Stop all nodes, and start them with today's programs, HQ first."""
+    federation.bin = BIN
+    for node in federation.running():
+        node.stop()
+    for node in federation.nodes.values():
+        restart(node)

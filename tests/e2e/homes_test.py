@@ -7,8 +7,8 @@ from applying import approve, becomes, linked, sign_up
 from counts_test import says
 from dated import Dated
 from days_test import equal
-from federation import BIN, HEARD, main
-from former import former_programs
+from federation import HEARD, main
+from former import former_programs, upgrade_all
 from voters_test import DAY, PAID, UNPAID, add, settle
 
 
@@ -145,8 +145,8 @@ def test_the_home_is_the_chapter_that_is_billed():
               [] if homes.count("de") == 2 else [("de", 1)])
 
 
-def test_a_date_that_the_last_release_opened():
-    programs = former_programs()
+def test_a_date_that_version_1_8_opened():
+    programs = former_programs("1.8.0")
     if programs is None:
         return
     with Dated(begins="2031-12-20 12:00").using(programs) as f:
@@ -157,13 +157,11 @@ def test_a_date_that_the_last_release_opened():
         settle(f)
         f.pass_to(DAY)
         f.signed(DAY)
-        hq.stop()
-        hq.bin = BIN
-        hq.start()
+        upgrade_all(f)
         equal(homes_of_voters(hq), {"Ann": "de", "Direct": "hq"})
 
 
 if __name__ == "__main__":
     main(test_an_offline_chapter_changes_no_other_row, test_a_renewal_of_the_only_linked_member,
          test_voters_are_shown_at_home, test_the_home_is_the_chapter_that_is_billed,
-         test_a_date_that_the_last_release_opened)
+         test_a_date_that_version_1_8_opened)

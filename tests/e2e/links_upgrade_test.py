@@ -1,20 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Upgrade a federation with linked members from version 1.0.0, one node at a time."""
+"""Upgrade a federation with linked members from version 1.0.0."""
 
 from api import equal
 from applications_test import answer_review, catch_up, edit
 from applying import approve, becomes, linked, members, sign_up
-from federation import BIN, MENDED, Federation, main, wait_until
-from former import OLDEST, former_programs
-from old_names_test import aliases
+from federation import MENDED, Federation, main, wait_until
+from former import OLDEST, former_programs, restart
 
 BOOKKEEPING = {"seq", "updated", "hq_version", "hq_id", "hq_link"}
-
-
-def upgrade(f, node):
-    node.stop()
-    f.bin = node.bin = BIN
-    node.start()
 
 
 def rows(chapter):
@@ -47,32 +40,36 @@ def play(order):
         for name in "Matched", "Lapsed":
             edit(hq, at_hq[name], "status=lapsed")
         becomes(de, here["Lapsed"], status="lapsed")
-        before = rows(de)
+        before, rewritten_after = rows(de), de.feeds()["de"][1]
 
-        changes = {"Matched": "status: active -> lapsed", "Corrected": "language: de -> en"}
+        hq.stop()
+        de.stop()
         for code in order:
-            upgrade(f, f.nodes[code])
-            catch_up(f, de)
+            restart(f.nodes[code])
             if code == "de":
-                wait_until(lambda: changes.items() <= waiting(de).items(), MENDED, "changes wait")
-            equal(rows(de), before)
-            for status in "lapsed", "active":
-                edit(hq, at_hq["Plain"], "status=" + status)
-                becomes(de, here["Plain"], status=status)
-            becomes(de, here["Plain"], hq_link="home")
-        changes["Unlinked"] = changes["Matched"]
+                equal(rows(de), before)
+        catch_up(f, de)
+        wait_until(lambda: all("hq_version" in m and m["seq"] > rewritten_after
+                               for m in members(de) if "hq_id" in m),
+                   MENDED, "de has HQ's values for its linked members")
+        equal(rows(de), before)
+        for status in "lapsed", "active":
+            edit(hq, at_hq["Plain"], "status=" + status)
+            becomes(de, here["Plain"], status=status)
+        becomes(de, here["Plain"], hq_link="home")
+        changes = {"Matched": "status: active -> lapsed", "Unlinked": "status: active -> lapsed",
+                   "Corrected": "language: de -> en"}
         wait_until(lambda: waiting(de) == changes, MENDED, "exactly these changes wait")
         linked(de, at_hq["Reviewed"], hq_link="home")
         equal(de.ask("review.list")["reviews"], [])
         equal([a["code"] for a in de.status()["alarms"]], ["links-waiting"])
-        equal(aliases(de, "notices"), {"inactive-at-hq": ("links-waiting", 1)})
         equal(rows(de), before)
 
         de.ctl("members", "lapse", "--confirm")
         for name in "Matched", "Unlinked":
             linked(de, at_hq[name], status="lapsed", hq_link="extra")
         becomes(de, here["Corrected"], language="en")
-        equal(aliases(de, "notices"), {})
+        wait_until(lambda: not de.status()["alarms"], MENDED, "the alarm ends")
         # HQ's former values are not taken for the chapter's, and the chapter's are still there.
         for name in here:
             edit(hq, at_hq[name], "status=active", "language=", "expires=")

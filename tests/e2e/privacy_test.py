@@ -8,8 +8,8 @@ import subprocess
 import uuid
 
 from dated import Dated
-from federation import BIN, MENDED, Node, check, main, wait_until
-from former import OLDEST, former_programs
+from federation import MENDED, Node, check, main, wait_until
+from former import OLDEST, former_programs, upgrade_all
 
 PERSON = {"name": "Zoé Durand", "country": "BE", "joined": "2001-02-03", "expires": "2040-05-06"}
 CLUB = {"name": "Canary Club", "kind": "organization"}
@@ -215,9 +215,7 @@ def test_retention_after_an_upgrade():
         hq.add(**row, status="lapsed", expires="2020-12-31")
         hq.add(name="early", status="left", expires="2035-12-31")
         hq.ctl("retention", "set", "1")
-        hq.stop()
-        hq.bin = BIN
-        hq.start()
+        upgrade_all(f)
         check(preview(hq) == {"early": ("later", "2032-06-21")}, preview(hq))
         f.pass_to("2032-07-01")
         f.pass_a_day()

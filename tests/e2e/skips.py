@@ -14,7 +14,7 @@ inapplicable = []
 
 
 def skip(reason):
-    """Record that a package, a privilege, a kernel feature or git's history is missing, and return."""
+    """Record that a package, a privilege, a kernel feature or git's history is missing."""
     skipped.append(reason)
     print("skipped: " + reason, flush=True)
 

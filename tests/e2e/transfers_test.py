@@ -10,7 +10,7 @@ import time
 
 from dated import Dated
 from federation import BIN, CLEARED, HEARD, check, main, wait_until
-from former import each_release
+from former import former_programs, restart
 from merger_test import compactions
 from seats_test import NO_ID, add, holders, notices, refused
 
@@ -80,7 +80,7 @@ def there_and_back(carriers):
         member = ends_at(fr, lu)["id"]
         f.agree()
         f.pass_a_day()
-        no_box_is_left(f, [node.code for node in f.running() if node.bin == BIN])
+        no_box_is_left(f, f.nodes)
 
         # What each has carried, it finds once it is updated.
         fr.ctl("members", "transfer", member, "--to", "qc")
@@ -89,9 +89,7 @@ def there_and_back(carriers):
             f.hq_has_all()
             f.verify_all()
             check(node.json("counts")["memberships"] == 1, "counted once")
-            node.stop()
-            node.bin = BIN
-            node.start()
+            restart(node)
             add(f.hq, "funding", source="meetings", year=2026, amount=1, currency="EUR")
             f.hq.ctl("health", "rules", "set", "members_min=1")
         check(holders(f.hq) == ["Ana"] and qc.json("funding", "list"), "offices and income")
@@ -105,17 +103,14 @@ def test_there_and_back():
 
 
 def test_there_and_back_through_former_nodes():
-    for former in each_release().values():
+    if former := former_programs():
         there_and_back(former)
 
 
 def test_to_a_former_node_and_back():
-    for former in each_release().values():
-        to_a_former_node_and_back(former)
-
-
-def to_a_former_node_and_back(former):
     """Each version opens the box that the other has sealed, and passes an erasure on."""
+    if not (former := former_programs()):
+        return
     with Dated() as f:
         fr = f.join("fr")
         f.bin = former

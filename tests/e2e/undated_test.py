@@ -6,9 +6,8 @@ import json
 
 from api import equal
 from applying import members
-from federation import BIN, check, main
-from former import each_release
-from import_stale_test import switch
+from federation import check, main
+from former import releases_before_last, restart
 from questions_test import on_terminal
 from restores import alarm
 from sheet_story import NEXT, THIS, cases, chapter, ctl, load, story, warnings, write
@@ -300,7 +299,7 @@ def test_a_mirror_keeps_its_own(c):
 
 
 def test_an_upgrade_changes_nobody():
-    for programs in each_release().values():
+    for programs in releases_before_last():
         upgrade(programs)
 
 
@@ -309,9 +308,7 @@ def upgrade(programs):
         ctl(c.node, "source", "set", write(c.node, c.rows(expires="lifetime")), "--every", "30d")
         ctl(c.node, "source", "run")
         before = members(c.node)
-        c.node.bin = BIN  # the daemon is still the old one
-        equal(c.sheet(expires="lifetime")["changed"], 0)
-        switch(c.node, BIN)
+        restart(c.node)
         equal(members(c.node), before)
         equal(undated(c.node), [c.name])
         ctl(c.node, "source", "run")

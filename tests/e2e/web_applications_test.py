@@ -5,8 +5,8 @@ from answering_test import hold_endings, leavers, own, told, until
 from api import equal
 from applying import approve, becomes, sign_up
 from browser import browser_of, run
-from federation import BIN, Federation, check
-from former import OLDEST, former_programs
+from federation import Federation, check
+from former import OLDEST, former_programs, upgrade_all
 from web_days_test import finish_dialog
 
 LIST = """name,email,applies_to
@@ -157,28 +157,10 @@ def confirm_endings(browser, fr):
     until(lambda: leavers(fr) == ["left"] * 5, "the endings are applied")
 
 
-def confirm_held_changes(hq, older):
-    member = approve(older, sign_up(hq, "Ed Held", older.code, language="en"))
-    older.ctl("members", "edit", member, "language=de")
-    older.stop()
-    older.bin = BIN
-    older.start()
-    until(lambda: told(older, "links-waiting"), "the alarm")
-    with browser_of(older) as browser:
-        browser.press("See what to do")
-        browser.press("Review and confirm")
-        browser.sees("dialog li", "Ed Held (Language: German → English)")
-        browser.fits("held-changes")
-        finish_dialog(browser, "Confirm")
-    becomes(older, member, language="en")
-
-
 def test_apply_and_approve():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr", listen=False)
-        f.bin = former_programs(OLDEST) or BIN
-        lu = f.join("lu", listen=False, start=False)
-        f.bin = BIN
+        f.join("lu", listen=False, start=False)
         hq.ctl("classes", "set", "Student=vote")
         until(lambda: fr.ask("classes")["rows"], "the class")
         fr.add(name="Cy Known", email="cy@example.org", member_class="student")
@@ -205,9 +187,25 @@ def test_apply_and_approve():
             browser.press("Keep the member")
             browser.sees(".note", "is not counted")
             until(lambda: not told(fr, "erased-at-hq"), "the alarm ends")
-        if lu.bin != BIN:
-            confirm_held_changes(hq, lu.start())
+
+
+def test_confirm_changes_that_an_upgrade_holds():
+    if not (former := former_programs(OLDEST)):
+        return
+    with Federation().using(former) as f:
+        lu = f.join("lu", listen=False)
+        member = approve(lu, sign_up(f.hq, "Ed Held", "lu", language="en"))
+        lu.ctl("members", "edit", member, "language=de")
+        upgrade_all(f)
+        until(lambda: told(lu, "links-waiting"), "the alarm")
+        with browser_of(lu) as browser:
+            browser.press("See what to do")
+            browser.press("Review and confirm")
+            browser.sees("dialog li", "Ed Held (Language: German → English)")
+            browser.fits("held-changes")
+            finish_dialog(browser, "Confirm")
+        becomes(lu, member, language="en")
 
 
 if __name__ == "__main__":
-    run(test_apply_and_approve)
+    run(test_apply_and_approve, test_confirm_changes_that_an_upgrade_holds)
