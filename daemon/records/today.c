@@ -155,11 +155,11 @@ void today_note_peer(struct node *node, uint32_t index, uint32_t stated, bool vo
         ask_after(node, ASK_PAUSE_MS_MIN);
 }
 
-bool today_is_unsettled(const struct node *node, uint32_t index)
+bool today_is_unsettled(const struct node *node, uint32_t peer)
 {
-    const struct today_peer *peer = &node->today->peers[index];
+    const struct today_peer *other = &node->today->peers[peer];
 
-    return peer->states && (!peer->known || dissents(node->today, peer));
+    return other->states && (!other->known || dissents(node->today, other));
 }
 
 bool today_take_ask(struct node *node)

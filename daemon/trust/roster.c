@@ -451,14 +451,14 @@ bool roster_omits_tier_hq(struct node *node, uint32_t index)
            head_verify(envelope, place->entry.former_key) != OK;
 }
 
-bool roster_admit(void *context, enum transport_port port, const uint8_t key[KEY_SIZE])
+bool roster_admit(void *node, enum transport_port port, const uint8_t key[KEY_SIZE])
 {
-    const struct node *node = context;
-    const struct roster_node *found = roster_find_key(node, key);
+    const struct node *local = node;
+    const struct roster_node *found = roster_find_key(local, key);
 
     if (found != NULL)
         return found->entry.state == CHAPTER_ENROLLED || BUG(REVOKED_ADMITTED);
-    return port == PORT_ROUTER && node->self->is_hq && roster_enrol_open(node);
+    return port == PORT_ROUTER && local->self->is_hq && roster_enrol_open(local);
 }
 
 bool roster_enrol_open(const struct node *node)

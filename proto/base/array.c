@@ -9,6 +9,7 @@ void *array_grow(void *items, size_t item_size, size_t count, size_t *capacity,
                  size_t first_capacity)
 {
     size_t grown, size;
+    void *larger;
 
     if (count < *capacity)
         return items;
@@ -16,8 +17,8 @@ void *array_grow(void *items, size_t item_size, size_t count, size_t *capacity,
         ckd_mul(&size, grown, item_size))
         return NULL;
     /* The simulator can make realloc() fail, but not reallocarray(). */
-    items = realloc(items, size);
-    if (items != NULL)
+    larger = realloc(items, size);
+    if (larger != NULL)
         *capacity = grown;
-    return items;
+    return larger;
 }
