@@ -13,12 +13,15 @@ target_compile_options(chapterd-client-parts PRIVATE -fno-lto)
 # Link them into one object that exports only chapterd_*, so that no other symbol can clash with the
 # program's own.  On 32-bit x86, each object has the same helper functions in section groups, and
 # the linker keeps only one copy.  Dissolve the groups, so that a local symbol is not dropped too.
+# clang's address sanitizer has a common symbol that all objects share.  llvm-objcopy would make it
+# local, which leaves it without an address.
 set(whole ${CMAKE_CURRENT_BINARY_DIR}/whole.o)
 set(client ${CMAKE_CURRENT_BINARY_DIR}/client.o)
 add_custom_command(OUTPUT ${client}
     COMMAND ${CMAKE_C_COMPILER} -r -nostdlib -Wl,--force-group-allocation -o ${whole}
         $<TARGET_OBJECTS:chapterd-client-parts>
-    COMMAND ${CMAKE_OBJCOPY} --wildcard --keep-global-symbol=chapterd_* ${whole} ${client}
+    COMMAND ${CMAKE_OBJCOPY} --wildcard --keep-global-symbol=chapterd_*
+        --keep-global-symbol=___asan_globals_registered ${whole} ${client}
     DEPENDS chapterd-client-parts $<TARGET_OBJECTS:chapterd-client-parts>
     COMMAND_EXPAND_LISTS VERBATIM)
 add_library(chapterd-client STATIC ${client})
