@@ -30,6 +30,14 @@ foreach(component IN LISTS CPACK_COMPONENTS_ALL)
 
  -- ${CPACK_PACKAGE_CONTACT}  ${now}
 ")
+    # Some compilers, such as conda's, tell each program to load libraries from their own directory.
+    file(GLOB programs ${root}/usr/bin/* ${root}/usr/libexec/chapterd/*)
+    foreach(program IN LISTS programs)
+        file(READ ${program} magic LIMIT 4 HEX)
+        if(magic STREQUAL 7f454c46) # ELF
+            file(RPATH_REMOVE FILE ${program})
+        endif()
+    endforeach()
     file(GLOB manuals ${root}/usr/share/man/man*/*.[1-8])
     compress(${doc}/changelog ${doc}/changelog.Debian ${manuals})
 endforeach()
