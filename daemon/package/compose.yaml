@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 # Runs one chapter in a container.  See daemon/doc/container.md.
-# Copy this file to a folder that has the sources in chapterd/ and the token in setup/token.txt.
+# Copy this file to a folder that has the sources in chapterd/, the package as
+# chapterd/chapterd_*.deb, and the token in setup/token.txt.
 # Then run: docker compose up -d --build
 
 # The volume is named after this.  A second chapter on the same machine needs another name and port.
@@ -11,6 +12,9 @@ services:
     build:
       context: ./chapterd
       dockerfile: daemon/package/Containerfile
+      args:
+        # The package's name says deb13 for trixie, or deb12 for bookworm.
+        BASE: debian:trixie
     ports:
       # With Docker 28 or later, only this machine can connect.
       # Other machines need a reverse proxy with HTTPS.

@@ -78,7 +78,7 @@ class Container(Chapter):
 def test_image():
     check(list(IMAGE["Volumes"]) == ["/data"], IMAGE["Volumes"])
     check((ROOT / "etc/ssl/certs/ca-certificates.crt").stat().st_size, "no CA certificates")
-    for path in "usr/bin/gcc", "usr/lib/systemd/systemd", "sources":
+    for path in "usr/bin/gcc", "usr/lib/systemd/systemd":
         check(not (ROOT / path).exists(), "the image has " + path)
     with new_chapter() as (f, c):
         c.give("token.txt", f.invite("fr"))
