@@ -298,22 +298,18 @@ static void test_a_full_store_ends_it(void **state)
     assert_int_equal(member_count(hq), 1);
 }
 
-/* The answers are those of Python's hashlib. */
-static void test_marks_of_both_forms_are_known(void **state)
+/* The answer is that of Python's hashlib. */
+static void test_the_hash_of_a_mark_is_known(void **state)
 {
     static const uint8_t whole[] = { 0xf4, 0xd9, 0xec, 0x7e, 0x10, 0x73, 0x49, 0x4f,
                                      0x93, 0xa8, 0x7c, 0xbf, 0x0a, 0x93, 0x91, 0x43 };
-    static const uint8_t summed[] = { 0x3d, 0xe4, 0xc8, 0x6a, 0x80, 0x40, 0x25, 0x93,
-                                      0xc8, 0x94, 0x5c, 0xf6, 0xfb, 0xb4, 0x48, 0x3a };
     struct slice values[TIERS_ALL] = { slice_of_text("\x81\xa4name\xa3Zoe"),
                                        slice_of_text("\x81\xa4kind\xa1x") };
 
     (void)state;
-    assert_true(history_has_hash(values, slice_of(whole, sizeof whole)) &&
-                history_has_hash(values, slice_of(summed, sizeof summed)));
+    assert_true(history_has_hash(values, slice_of(whole, sizeof whole)));
     values[TIER_HQ] = slice_of_text("\x81\xa4kind\xa1y");
-    assert_false(history_has_hash(values, slice_of(whole, sizeof whole)) ||
-                 history_has_hash(values, slice_of(summed, sizeof summed)));
+    assert_false(history_has_hash(values, slice_of(whole, sizeof whole)));
 }
 
 /* The answer is the sum of two hashes by OpenSSL. */
@@ -333,7 +329,7 @@ static void test_the_short_hash_ignores_tiers_and_time(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_marks_of_both_forms_are_known),
+        cmocka_unit_test(test_the_hash_of_a_mark_is_known),
         cmocka_unit_test(test_the_short_hash_ignores_tiers_and_time),
         cmocka_unit_test_setup_teardown(test_a_full_store_ends_it, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_the_way_back_ends_after_30_days, hq_new, hq_free),

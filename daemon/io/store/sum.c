@@ -12,8 +12,6 @@
 #include "daemon/io/store/pack.h"
 #include "daemon/io/store/table.h"
 
-#include <string.h>
-
 #define SUM_KEY_SIZE 5
 
 static struct slice sum_key(uint8_t buffer[SUM_KEY_SIZE], uint32_t generation, enum tier tier)
@@ -24,24 +22,6 @@ static struct slice sum_key(uint8_t buffer[SUM_KEY_SIZE], uint32_t generation, e
     pack_u32(&packer, generation);
     pack_u8(&packer, tier);
     return slice_of(buffer, SUM_KEY_SIZE);
-}
-
-/* The older format of a sum lacks the size of the leaves, so compute it from the rows. */
-static enum status load_without_bytes(struct store_txn *txn, uint32_t generation,
-                                      enum tier tier, struct slice value,
-                                      struct digest_sum *out)
-{
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    uint8_t whole[DIGEST_SUM_STORED_SIZE] = { 0 };
-    struct change row;
-    enum status status;
-
-    memcpy(whole, value.data, value.size);
-    digest_sum_load(whole, out);
-    status = store_cursor_open(txn, generation, 1u << tier, 0, &cursor);
-    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK)
-        out->bytes += digest_leaf_bytes(tier, &row);
-    return status == NOT_FOUND ? OK : status;
 }
 
 enum status store_get_sum(struct store_txn *txn, uint32_t generation, enum tier tier,
@@ -57,8 +37,6 @@ enum status store_get_sum(struct store_txn *txn, uint32_t generation, enum tier 
     }
     if (status != OK)
         return status;
-    if (value.size == DIGEST_SUM_STORED_SIZE - 8)
-        return load_without_bytes(txn, generation, tier, value, out);
     if (value.size != DIGEST_SUM_STORED_SIZE)
         return STORE_DAMAGED;
     digest_sum_load(value.data, out);
