@@ -32,10 +32,6 @@ def path_of(tree, name):
     return os.path.join(tree, "tests", "e2e", name + "_test.py")
 
 
-def names(tree):
-    return [name for name in NAMES if os.path.exists(path_of(tree, name))]
-
-
 def prepare(tree):
     """Put today's programs where the release's tests expect their own."""
     build = os.path.join(tree, "build", "release")
