@@ -3,7 +3,7 @@ add_subdirectory(core)
 add_subdirectory(io)
 
 # The layers, from top to bottom.  A layer calls only the layers below it.
-set(layers control audit applications erasure dissolution transfers governance recovery hq days
+set(layers upgrade control audit applications erasure dissolution transfers governance recovery hq days
     members gate own sync records trust turn)
 list(TRANSFORM layers APPEND /*.c OUTPUT_VARIABLE patterns)
 

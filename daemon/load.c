@@ -115,7 +115,7 @@ static void forget_feed(struct node_feed *feed)
 
 /* A failed turn may have left positions in memory that the store does not hold, even for a feed
  * that is not in the store at all.  So every feed is cleared first. */
-enum status load_node(struct node *node)
+static enum status load_stored(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     struct store_feed record = { .origin = "" };
@@ -148,7 +148,22 @@ enum status load_node(struct node *node)
     year_load(node, &txn);
     retained_offers_forget(node);
     days_forget(node);
-    store_abort(&txn);
+    return OK;
+}
+
+enum status load_for_upgrade(struct node *node)
+{
+    const enum status status = load_stored(node);
+
+    return status == OK ? roster_load(node) : status;
+}
+
+enum status load_node(struct node *node)
+{
+    enum status status;
+
+    if ((status = load_stored(node)) != OK)
+        return status;
     if (node->self->is_hq && (status = enrol_load(node)) != OK)
         return status;
     if ((status = roster_load(node)) != OK)

@@ -12,5 +12,8 @@ struct node;
 
 /* Load the state of every module from the store. */
 enum status load_node(struct node *node) MUST_CHECK;
+/* Load what upgrade/upgrade.h needs.  This writes nothing, and reads only values that have the
+ * same form in every format of the store. */
+enum status load_for_upgrade(struct node *node) MUST_CHECK;
 
 #endif

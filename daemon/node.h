@@ -23,7 +23,7 @@ struct node;
 struct node_config;
 
 /* Open the node's directory, load its state, start listening and connect to peers.  The caller
- * reports a failure. */
+ * reports a failure, except for REFUSED, whose cause is in the log. */
 enum status node_open(const struct node_config *config, struct node **out_node) MUST_CHECK;
 void node_close(struct node **node);
 /* Wait for at most `timeout_ms` (-1 to wait until something is due), then run one turn.  Any

@@ -27,7 +27,7 @@ struct hq_links {
     /* hq_merges.c: how far HQ's feed has been read, and whether a member awaits an entry */
     uint64_t merges_epoch, merges_seq;
     bool merges_wait;
-    bool merges_published; /* earlier_merges_publish() has finished */
+    bool merges_published; /* unpublished_merges_publish() has finished */
 };
 
 /* A chapter's member with the field "hq_link". */

@@ -4,12 +4,12 @@
  * Reverting may separate more members than necessary.  The next pass then follows those merges
  * again that still hold. */
 #include "daemon/applications/hq_merges.h"
-#include "daemon/applications/earlier_merges.h"
 #include "daemon/applications/hand_over.h"
 #include "daemon/applications/hq_links.h"
 #include "daemon/applications/link_write.h"
 #include "daemon/applications/lost_merges.h"
 #include "daemon/applications/relinks.h"
+#include "daemon/applications/unpublished_merges.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
@@ -472,7 +472,7 @@ enum status hq_merges_revert(struct node *node)
     }
     if (status != OK || links->merges_published)
         return status;
-    status = earlier_merges_publish(node);
+    status = unpublished_merges_publish(node);
     links->merges_published = status == OK;
     return status == REFUSED ? OK : status; /* a count must not wait for this */
 }

@@ -286,11 +286,9 @@ static enum status continue_pass(struct node *node)
     erased->pass.past_history = true;
     /* Call this again, because a removed member's link to HQ is found only in the history. */
     if (status != OK || (status = borrowed_forget_erased(node, PURGE_ROWS)) != OK ||
-        (status = rolls_forget_erased(node, erased->pass.roll)) != OK ||
-        (status = reviews_forget_erased(node, PURGE_ROWS, erased->pass.review)) != OK)
+        (status = rolls_forget_erased(node, erased->pass.roll)) != OK)
         return status;
-    /* Before version 1.5.0, the report listed ids. */
-    return restored_get(node).time_s == 0 ? OK : restored_put(node, restored_get(node));
+    return reviews_forget_erased(node, PURGE_ROWS, erased->pass.review);
 }
 
 static bool purge_slice(struct node *node, struct job *job)

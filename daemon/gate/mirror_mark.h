@@ -8,7 +8,8 @@
 
 #include "daemon/own/write.h"
 
-/* Load the name, or choose it at the first start.  Call this before census_upgrade(). */
+#define MIRROR_MARK_OLD_NAME 2 /* in META_MIRROR_MARK.  Any other value means the new name. */
+
 enum status mirror_mark_load(struct node *node) MUST_CHECK;
 const char *mirror_mark_field(const struct node *node);
 /* Check whether the node's source is a mirror. */

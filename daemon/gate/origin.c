@@ -2,7 +2,6 @@
 /* origin.c - Store "origin.<hash of the id>" -> enum member_origin in the meta table. */
 #include "daemon/gate/origin.h"
 #include "daemon/own/batch.h"
-#include "daemon/own/history.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -50,37 +49,4 @@ enum status origin_note(struct node *node, const struct write_op *op, const uint
         op->source == FROM_UNDO)
         return OK;
     return origin_put(&node->turn->txn, id, ORIGIN_OUTSIDE);
-}
-
-/* An addition is an import's if a mark follows it. */
-static enum status read_history(struct store_txn *txn)
-{
-    struct store_history_entry stored = { .number = 0 };
-    struct history_entry entry;
-    enum status status = OK;
-
-    while (status == OK && (status = store_next_history(txn, stored.number, &stored)) == OK) {
-        if (stored.value.data == stored.expanded || !history_read_head(stored.value, &entry))
-            continue;
-        if (slice_is_text(entry.op, "add"))
-            status = origin_put(txn, entry.id, ORIGIN_OUTSIDE);
-        else if (history_is_removal(&entry) ||
-                 (slice_is_text(entry.op, HISTORY_OP_MARK) && entry.seq < BULK_MARK_BASE))
-            status = origin_put(txn, entry.id, ORIGIN_UNNOTED);
-    }
-    return status == NOT_FOUND ? store_put_meta_uint(txn, META_ORIGINS_READ, 1) : status;
-}
-
-enum status origin_load(struct node *node)
-{
-    CLEANUP(store_abort) struct store_txn txn = { 0 };
-    uint64_t done = 0;
-    enum status status;
-
-    store_abort(&node->turn->txn);
-    if ((status = store_begin_write(node->turn->store, &txn)) == OK &&
-        (status = store_get_meta_uint(&txn, META_ORIGINS_READ, &done)) == OK && done == 0 &&
-        (status = read_history(&txn)) == OK)
-        status = store_commit_turn(&txn);
-    return status == NO_SPACE || status == STORE_DAMAGED ? OK : status;
 }

@@ -16,7 +16,5 @@ enum status origin_put(struct store_txn *txn, const uint8_t id[ID_SIZE],
 /* Follow the change in the scratch area. */
 enum status origin_note(struct node *node, const struct write_op *op,
                         const uint8_t id[ID_SIZE]) MUST_CHECK;
-/* At the first start, make the notes from the history of an older version. */
-enum status origin_load(struct node *node) MUST_CHECK;
 
 #endif

@@ -24,7 +24,6 @@
 #include <sodium.h>
 
 #define KEPT_S (180 * DATE_SECONDS) /* for chapters that are switched off */
-#define NUMBERS_MIN 36              /* versions up to 1.8.0 read only notes of this length */
 
 static const char *key_of(const uint8_t id[ID_SIZE], char out[META_NAME_SIZE])
 {
@@ -58,7 +57,7 @@ enum status uncertain_put(struct node *node, const uint8_t id[ID_SIZE], struct u
     uint8_t bytes[2 * sizeof note];
     char key[META_NAME_SIZE];
     struct mp_writer writer;
-    size_t count = NUMBERS_MIN;
+    size_t count = offsetof(struct uncertain, settled) / sizeof(uint64_t) + 1;
 
     memcpy(numbers, &note, sizeof note);
     while (count < COUNT_OF(numbers) && numbers[count - 1] != 0)

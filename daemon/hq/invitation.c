@@ -8,39 +8,25 @@
 #include <string.h>
 
 #define INVITATION_VERSION 6
+#define INVITATION_VALUES 18
 #define INVITATION_SIZE_MAX 1024
 /* kept after expiry, to answer late requests with a reason */
 #define KEPT_S (30ull * 24 * 3600)
 #define AHEAD_S 3600 /* an invitation created later than this from now had a wrong clock */
 
-/* The number of values in each version of the stored format. */
-static const size_t counts[INVITATION_VERSION + 1] = { 0, 8, 10, 13, 14, 16, 18 };
-
-/* Choose the oldest version that holds what is needed, because earlier builds cannot read the
- * later ones. */
-static unsigned version_of(const struct invitation *invitation)
-{
-    if (invitation->used)
-        return 4;
-    if (invitation->region[0] != '\0' || invitation->is_group)
-        return 6;
-    return invitation->created != 0 ? 5 : 4;
-}
-
 /* The stored format is [6, code, name, country, expires, used, sign key, curve key,
  * records_max, bytes_max, approve, waiting, address, rekey, created, guessed, region,
  * is_group].  The keys and the address are those of the chapter that used the invitation or
- * awaits approval.  Version 5 lacks the last two values, and version 4 the last four. */
+ * awaits approval. */
 enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
                            const struct invitation *invitation)
 {
-    const unsigned version = version_of(invitation);
     uint8_t bytes[INVITATION_SIZE_MAX];
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, counts[version]);
-    mp_write_uint(&writer, version);
+    mp_write_array(&writer, INVITATION_VALUES);
+    mp_write_uint(&writer, INVITATION_VERSION);
     mp_write_text(&writer, invitation->code);
     mp_write_text(&writer, invitation->name);
     mp_write_text(&writer, invitation->country);
@@ -54,14 +40,10 @@ enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
     mp_write_bool(&writer, invitation->waiting);
     mp_write_text(&writer, invitation->address);
     mp_write_bool(&writer, invitation->rekey);
-    if (version >= 5) {
-        mp_write_uint(&writer, invitation->created);
-        mp_write_bool(&writer, invitation->guessed);
-    }
-    if (version >= 6) {
-        mp_write_text(&writer, invitation->region);
-        mp_write_bool(&writer, invitation->is_group);
-    }
+    mp_write_uint(&writer, invitation->created);
+    mp_write_bool(&writer, invitation->guessed);
+    mp_write_text(&writer, invitation->region);
+    mp_write_bool(&writer, invitation->is_group);
     if (writer.status != OK)
         return writer.status;
     return store_put_invite(txn, hash, mp_writer_bytes(&writer));
@@ -71,14 +53,11 @@ enum status invitation_read(struct slice value, struct invitation *out_invitatio
 {
     struct invitation invitation;
     struct mp_reader reader;
-    uint64_t version;
-    size_t count;
 
     memset(&invitation, 0, sizeof invitation);
     mp_reader_init(&reader, value);
-    count = mp_read_array(&reader, counts[INVITATION_VERSION]);
-    version = mp_read_uint(&reader, INVITATION_VERSION);
-    if (version == 0 || count != counts[version])
+    mp_read_array_exact(&reader, INVITATION_VALUES);
+    if (mp_read_uint(&reader, INVITATION_VERSION) != INVITATION_VERSION)
         mp_fail(&reader, INVALID);
     mp_read_text(&reader, invitation.code, sizeof invitation.code);
     mp_read_text(&reader, invitation.name, sizeof invitation.name);
@@ -87,25 +66,16 @@ enum status invitation_read(struct slice value, struct invitation *out_invitatio
     invitation.used = mp_read_bool(&reader);
     mp_read_bin_exact(&reader, invitation.sign_key, KEY_SIZE);
     mp_read_bin_exact(&reader, invitation.curve_key, KEY_SIZE);
-    invitation.records_max =
-        version < 2 ? FEED_RECORDS_MAX_DEFAULT : mp_read_uint(&reader, UINT64_MAX);
-    invitation.bytes_max =
-        version < 2 ? FEED_BYTES_MAX_DEFAULT : mp_read_uint(&reader, UINT64_MAX);
-    if (version >= 3) {
-        invitation.approve = mp_read_bool(&reader);
-        invitation.waiting = mp_read_bool(&reader);
-        mp_read_text(&reader, invitation.address, sizeof invitation.address);
-    }
-    if (version >= 4)
-        invitation.rekey = mp_read_bool(&reader);
-    if (version >= 5) {
-        invitation.created = mp_read_uint(&reader, invitation.expires);
-        invitation.guessed = mp_read_bool(&reader);
-    }
-    if (version >= 6) {
-        mp_read_text(&reader, invitation.region, sizeof invitation.region);
-        invitation.is_group = mp_read_bool(&reader);
-    }
+    invitation.records_max = mp_read_uint(&reader, UINT64_MAX);
+    invitation.bytes_max = mp_read_uint(&reader, UINT64_MAX);
+    invitation.approve = mp_read_bool(&reader);
+    invitation.waiting = mp_read_bool(&reader);
+    mp_read_text(&reader, invitation.address, sizeof invitation.address);
+    invitation.rekey = mp_read_bool(&reader);
+    invitation.created = mp_read_uint(&reader, invitation.expires);
+    invitation.guessed = mp_read_bool(&reader);
+    mp_read_text(&reader, invitation.region, sizeof invitation.region);
+    invitation.is_group = mp_read_bool(&reader);
     if (mp_reader_finish(&reader) != OK)
         return STORE_DAMAGED;
     *out_invitation = invitation;

@@ -5,6 +5,9 @@
 #include "daemon/records/day_start.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
 
 enum status year_publish(struct node *node, struct year_settings own)
 {
@@ -15,7 +18,14 @@ enum status year_publish(struct node *node, struct year_settings own)
     mp_writer_init(&writer, bytes, sizeof bytes);
     year_write(&writer, own);
     typed_records_mark_id(RECORD_SETTINGS, id);
-    return typed_records_put(node, RECORD_SETTINGS, id, mp_writer_bytes(&writer), SLICE_NONE);
+    const enum status status =
+        typed_records_put(node, RECORD_SETTINGS, id, mp_writer_bytes(&writer), SLICE_NONE);
+
+    if (status != OK)
+        return status;
+    return turn_write(node) == NULL
+               ? node->turn->error
+               : turn_check(node, store_delete_meta(&node->turn->txn, META_CARRIED_GRACE));
 }
 
 void year_publish_turn(struct node *node)

@@ -7,7 +7,7 @@
 
 /* Return TOO_LARGE if the feed is full. */
 enum status year_publish(struct node *node, struct year_settings own) MUST_CHECK;
-/* Follow HQ's settings, and publish those from the configuration file or an older version. */
+/* Follow HQ's settings, and publish those that only the meta table has. */
 void year_publish_turn(struct node *node);
 
 #endif

@@ -12,28 +12,46 @@
 #include "proto/members/typed_records.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* --- the setting -------------------------------------------------------------------------- */
 
-static const struct {
+static const struct key {
     const char *name;
     int32_t min, max;
 } keys[YEAR_KEYS] = { { "ends", 0, YEAR_DAY_MAX },
                       { "fee", FEE_HQ, FEE_CHAPTER },
                       { "grace_days", YEAR_NO_GRACE, YEAR_GRACE_MAX },
-                      { "lapse_after_days", 0, YEAR_GRACE_MAX },
                       { "opt_in", 1, 1 } };
 
-/* Read a feed's record.  If that fails, all settings are unset. */
-static enum status read_record(struct node *node, struct store_txn *txn, uint32_t feed,
-                               struct year_settings *settings)
+/* Origins up to version 1.9.0 published the grace period of their configuration file. */
+static const struct key file_grace = { "lapse_after_days", 0, YEAR_GRACE_MAX };
+
+static int32_t or_else(int32_t value, int32_t fallback)
+{
+    return value != YEAR_UNSET ? value : fallback;
+}
+
+static int32_t read_key(struct slice map, const struct key *key)
+{
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, mp_map_get(map, key->name));
+    const int64_t value = mp_read_int(&reader);
+
+    return mp_reader_finish(&reader) == OK && value >= key->min && value <= key->max
+               ? (int32_t)value
+               : YEAR_UNSET;
+}
+
+/* Read a feed's record.  If that fails, all settings are unset.  `grace` applies unless the
+ * record has "grace_days". */
+static enum status read_record_or(struct node *node, struct store_txn *txn, uint32_t feed,
+                                  int32_t grace, struct year_settings *settings)
 {
     const uint32_t generation =
         node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
     uint8_t id[ID_SIZE] = { 0 };
-    struct mp_reader reader;
     struct store_row row = { .tiers = 0 };
 
     typed_records_mark_id(RECORD_SETTINGS, id);
@@ -42,42 +60,51 @@ static enum status read_record(struct node *node, struct store_txn *txn, uint32_
                                                  : store_get_row(txn, generation, id, &row);
     const struct slice map = status == OK ? row.value[TIER_FEDERATION] : SLICE_NONE;
 
-    for (int key = 0; key < YEAR_KEYS; key++) {
-        mp_reader_init(&reader, mp_map_get(map, keys[key].name));
-        const int64_t value = mp_read_int(&reader);
-        const bool valid =
-            mp_reader_finish(&reader) == OK && value >= keys[key].min && value <= keys[key].max;
-
-        settings->of[key] = valid ? (int32_t)value : YEAR_UNSET;
-    }
+    for (int key = 0; key < YEAR_KEYS; key++)
+        settings->of[key] = read_key(map, &keys[key]);
+    settings->of[YEAR_GRACE] =
+        or_else(settings->of[YEAR_GRACE], or_else(grace, read_key(map, &file_grace)));
     return status;
+}
+
+static enum status read_record(struct node *node, struct store_txn *txn, uint32_t feed,
+                               struct year_settings *settings)
+{
+    return read_record_or(node, txn, feed, YEAR_UNSET, settings);
+}
+
+static enum status get_grace(struct store_txn *txn, const char *name, int32_t *out_days)
+{
+    uint64_t stored = 0;
+    const enum status status = store_get_meta_uint(txn, name, &stored);
+
+    if (status != OK || stored > YEAR_GRACE_MAX + 1)
+        return status != OK ? status : STORE_DAMAGED;
+    *out_days = stored != 0 ? (int32_t)stored - 1 : YEAR_UNSET;
+    return OK;
 }
 
 /* The meta table counts only until there is a record, so an old backup cannot override one. */
 static enum status read_own(struct node *node, struct store_txn *txn, struct year_settings *own)
 {
-    const struct node_config *config = &node->self->config;
-    const char *text = config->setting != NULL ? config->setting("lapse_after_days") : "";
-    enum status status = read_record(node, txn, node->feeds->own, own);
+    int32_t carried = YEAR_UNSET;
+    const enum status got = txn == NULL ? OK : get_grace(txn, META_CARRIED_GRACE, &carried);
+    enum status status = read_record_or(node, txn, node->feeds->own, carried, own);
+    int32_t grace = YEAR_UNSET;
     uint64_t ends = 0;
-    uint64_t grace = 0;
 
-    own->of[YEAR_FILE_GRACE] = text[0] != '\0' ? (int32_t)strtol(text, NULL, 10) : YEAR_UNSET;
+    if (got != OK)
+        return got;
     if (status != NOT_FOUND ||
         (status = store_get_meta_uint(txn, META_YEAR_ENDS, &ends)) != OK ||
-        (status = store_get_meta_uint(txn, META_YEAR_GRACE, &grace)) != OK)
+        (status = get_grace(txn, META_YEAR_GRACE, &grace)) != OK)
         return status;
-    if (ends > YEAR_DAY_MAX || grace > YEAR_GRACE_MAX + 1)
+    if (ends > YEAR_DAY_MAX)
         return STORE_DAMAGED;
     own->of[YEAR_ENDS] = ends != 0 ? (int32_t)ends : YEAR_UNSET;
-    own->of[YEAR_GRACE] = grace != 0 ? (int32_t)grace - 1 : YEAR_UNSET;
+    own->of[YEAR_GRACE] = or_else(grace, carried);
     own->of[YEAR_OPT_IN] = node->self->upgraded_s != 0 && !node->self->is_hq ? 1 : YEAR_UNSET;
     return OK;
-}
-
-static int32_t or_else(int32_t value, int32_t fallback)
-{
-    return value != YEAR_UNSET ? value : fallback;
 }
 
 /* Apply a node's settings.  `hq` is the year that it can inherit, or NULL. */
@@ -85,11 +112,10 @@ static struct year resolve(struct year_settings own, const struct year *hq)
 {
     const bool inherits =
         hq != NULL && own.of[YEAR_ENDS] == YEAR_UNSET && own.of[YEAR_OPT_IN] == YEAR_UNSET;
-    const int32_t grace = or_else(own.of[YEAR_GRACE], own.of[YEAR_FILE_GRACE]);
 
     return (struct year){ .ends = or_else(own.of[YEAR_ENDS], inherits ? hq->ends : 0),
-                          .grace_days =
-                              or_else(grace, inherits ? hq->grace_days : YEAR_NO_GRACE),
+                          .grace_days = or_else(own.of[YEAR_GRACE],
+                                                inherits ? hq->grace_days : YEAR_NO_GRACE),
                           .fee = (enum fee)or_else(own.of[YEAR_FEE], FEE_UNSET),
                           .inherited = inherits };
 }

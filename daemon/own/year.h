@@ -30,7 +30,7 @@ struct year {
 };
 
 /* What a node has set itself.  Each value may be YEAR_UNSET. */
-enum year_key { YEAR_ENDS, YEAR_FEE, YEAR_GRACE, YEAR_FILE_GRACE, YEAR_OPT_IN, YEAR_KEYS };
+enum year_key { YEAR_ENDS, YEAR_FEE, YEAR_GRACE, YEAR_OPT_IN, YEAR_KEYS };
 struct year_settings {
     int32_t of[YEAR_KEYS];
 };

@@ -4,6 +4,7 @@
 #include "daemon/program/proxy_settings.h"
 #include "daemon/program/service.h"
 #include "daemon/program/start_check.h"
+#include "daemon/upgrade/file_grace.h"
 
 static bool check_credentials(const struct settings *settings, const char *dir)
 {
@@ -77,6 +78,10 @@ int command_check_config(int argc, char **argv)
     if (config.settings.proxy_credentials_text[0] != '\0' &&
         !check_credentials(&config.settings, dir))
         return COMMAND_FAILED;
+    if (config.settings.file_grace != 0)
+        command_note("%s:%zu: " FILE_GRACE_ERROR ". The daemon starts with that line only if "
+                     "an upgrade carries its value into the membership year, or has done so.",
+                     config.path, config.settings.file_grace_line);
     settings_print(stdout, &config.settings);
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }

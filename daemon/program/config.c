@@ -5,6 +5,7 @@
 #include "daemon/program/config.h"
 
 #include "daemon/io/file.h"
+#include "daemon/upgrade/file_grace.h"
 
 #include <czmq.h>
 #include <errno.h>
@@ -122,6 +123,7 @@ static enum status read_tree(const char *file, struct settings *settings,
         error.line = line_of(file, zconfig_name(at));
         add_wrong(wrong, &error);
     }
+    settings->file_grace_line = line_of(file, FILE_GRACE_SETTING);
     return OK;
 }
 

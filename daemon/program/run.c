@@ -27,6 +27,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "daemon/upgrade/file_grace.h"
 #include "proto/base/log_queue.h"
 #include "proto/base/text_add.h"
 
@@ -93,7 +94,8 @@ static int refuse_signals(void)
 struct settings_source {
     const char *format; /* --log-format, which overrides the file, or NULL */
     char file[COMMAND_PATH_SIZE];
-    bool file_given; /* the file was named explicitly, so it must exist */
+    bool file_given;                /* the file was named explicitly, so it must exist */
+    const struct settings *running; /* NULL until the node is open */
 };
 
 static enum status read_settings(const struct settings_source *source, struct slice text,
@@ -107,6 +109,14 @@ static enum status read_settings(const struct settings_source *source, struct sl
     if (status == NOT_FOUND && !source->file_given) {
         settings_init(out_settings);
         status = OK;
+    }
+    if (status == OK && source->running != NULL && out_settings->file_grace != 0 &&
+        out_settings->file_grace != source->running->file_grace) {
+        out_wrong->count = 1;
+        out_wrong->list[0] = (struct settings_error){ .line = out_settings->file_grace_line,
+                                                      .text = FILE_GRACE_ERROR,
+                                                      .remedy = FILE_GRACE_REMEDY };
+        return INVALID;
     }
     if (status == OK && source->format != NULL)
         status = settings_set(out_settings, "log_format", source->format, &error);
@@ -422,6 +432,7 @@ static int run_node(struct run *run)
                                   .store_size = run->settings.store_size,
                                   .sets_history_days = true,
                                   .history_days = run->settings.history_days,
+                                  .file_grace = run->settings.file_grace,
                                   .settings = answer_settings,
                                   .setting = setting_in_force,
                                   .would_start = would_start,
@@ -445,7 +456,8 @@ static int run_node(struct run *run)
              run->dir, config.store_size != 0 ? config.store_size : STORE_SIZE_DEFAULT,
              &config.live_copy)) != OK ||
         (status = node_open(&config, &node)) != OK)
-        return refuse(run, listen, status);
+        return status == REFUSED ? COMMAND_FAILED : refuse(run, listen, status);
+    run->source.running = &run->settings;
     live_copy_mark(run->dir);
     if (config.live_copy)
         log_event(

@@ -3,7 +3,9 @@
  *
  * Only config.c uses zconfig, so this file can be tested on its own. */
 #include "daemon/program/settings.h"
+#include "daemon/own/year.h"
 #include "daemon/turn/log.h"
+#include "daemon/upgrade/file_grace.h"
 #include "proto/base/proxy_bypass.h"
 #include "proto/base/size.h"
 #include "proto/base/text_add.h"
@@ -139,16 +141,6 @@ static const char *parse_copied(struct settings *settings, const char *value)
     return parse_flag(&settings->backups_copied, value);
 }
 
-static const char *parse_grace(struct settings *settings, const char *value)
-{
-    const size_t digits = strspn(value, "0123456789");
-
-    (void)settings;
-    return value[digits] == '\0' && (digits < 3 || (digits == 3 && strcmp(value, "365") <= 0))
-               ? NULL
-               : "a number of days from 0 to 365";
-}
-
 static const char *parse_path(struct settings *settings, const char *value)
 {
     (void)settings;
@@ -257,9 +249,22 @@ void settings_init(struct settings *out_settings)
     }
 }
 
+static enum status set_file_grace(struct settings *settings, const char *value,
+                                  struct settings_error *out_error)
+{
+    const unsigned long days = strtoul(value, NULL, 10);
+
+    if (value[strspn(value, "0123456789")] != '\0' || days > YEAR_GRACE_MAX)
+        return wrong(out_error, 0, FILE_GRACE_ERROR, FILE_GRACE_REMEDY);
+    settings->file_grace = value[0] == '\0' ? 0 : 1 + (unsigned)days;
+    return OK;
+}
+
 enum status settings_set(struct settings *settings, const char *name, const char *value,
                          struct settings_error *out_error)
 {
+    if (strcmp(name, FILE_GRACE_SETTING) == 0)
+        return set_file_grace(settings, value, out_error);
     for (size_t i = 0; i < SETTING_COUNT; i++) {
         const char *expected;
 
@@ -395,6 +400,8 @@ static enum status check_line(char *text, size_t line, uint64_t *seen,
     if ((status = check_value(equals + 1, line, out_error)) != OK)
         return status;
     name[name_size] = '\0';
+    if (strcmp(name, FILE_GRACE_SETTING) == 0)
+        return OK;
     for (size_t i = 0; i < SETTING_COUNT; i++) {
         if (strcmp(name, setting_names[i]) != 0)
             continue;

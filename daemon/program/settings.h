@@ -40,8 +40,6 @@
       "Let a crash write the daemon's memory to disk, including its secret keys.")             \
     X(sandbox, sandbox, "yes", RESTART,                                                        \
       "Drop unneeded privileges. With no, the daemon keeps all the rights of its user.")       \
-    X(lapse_after_days, grace, "", NOW,                                                        \
-      "Lapse members this many days after expiry, however many. Empty means ask if many.")     \
     X(backup_dir, path, "", RESTART,                                                           \
       "Allow backups only in this directory. Empty means anywhere but system directories.")    \
     X(backups_copied, copied, "no", NOW,                                                       \
@@ -61,6 +59,8 @@ struct settings {
     SETTING_TABLE(SETTING_FIELD)
     uint64_t store_size;
     unsigned history_days;
+    unsigned file_grace; /* as in struct node_config */
+    size_t file_grace_line;
     enum log_form log_format;
     enum log_level log_level;
     struct proxy_address proxy;

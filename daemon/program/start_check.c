@@ -17,6 +17,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "daemon/upgrade/file_grace.h"
 #include "proto/base/words.h"
 
 /* Do not listen, because a starting daemon could then not have the port. */
@@ -89,6 +90,19 @@ static bool check_settings(const struct config_file *config, struct explanation 
     return config->status == OK;
 }
 
+/* A running node has compared that line already, when it read the file. */
+static bool check_file_grace(const char *dir, unsigned value, struct explanation *out)
+{
+    CLEANUP(store_close) struct store *store = NULL;
+
+    if (value == 0 || store_open(dir, STORE_SIZE_DEFAULT, &store) != OK ||
+        file_grace_compare(store, value) != REFUSED)
+        return true;
+    explain_say(out, FILE_GRACE_ERROR);
+    explain_advise(out, FILE_GRACE_REMEDY);
+    return false;
+}
+
 bool start_check(const char *dir, const struct config_file *config, const struct node *node,
                  bool thorough, struct explanation *out)
 {
@@ -112,6 +126,8 @@ bool start_check(const char *dir, const struct config_file *config, const struct
         return false;
     }
     if (!check_settings(config, out))
+        return false;
+    if (node == NULL && !check_file_grace(dir, config->settings.file_grace, out))
         return false;
     if (listen[0] == '\0')
         listen = node != NULL ? held : membership.listen;

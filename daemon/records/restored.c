@@ -28,8 +28,6 @@ struct restored restored_get(struct node *node)
     if (turn_read(node) == NULL || store_get_meta(&node->turn->txn, META_RECOVERED, &map) != OK)
         return report;
     KEYS(READ)
-    if (report.went_back_s == 0 && report.missed + report.forgotten != 0) /* before 1.5.0 */
-        report.went_back_s = report.time_s;
     return report;
 }
 

@@ -448,15 +448,9 @@ bool today_peers_deny(struct node *node, int32_t date)
 
 /* --- the store ---------------------------------------------------------------------------- */
 
-/* An earlier version stored no trusted time, but the date of its last daily work. */
-static enum status guess_last_s(struct store_txn *txn, uint64_t *out_s)
+bool today_is_storable(uint64_t time_s)
 {
-    uint64_t day = 0;
-    const enum status status = store_get_meta_uint(txn, META_LAPSE_DAY, &day);
-
-    if (status == OK)
-        *out_s = day < LAST_MS / DAY_MS ? day * DATE_SECONDS : 0;
-    return status;
+    return time_s <= LAST_MS / 1000;
 }
 
 enum status today_load(struct node *node, struct store_txn *txn)
@@ -469,13 +463,11 @@ enum status today_load(struct node *node, struct store_txn *txn)
     if ((status = store_get_meta_uint(txn, META_CLOCK_TRUSTED, &last_s)) != OK ||
         (status = store_get_meta_uint(txn, META_CLOCK_OFFSET, &offset_s)) != OK)
         return status;
-    if (last_s > LAST_MS / 1000 || offset_s > LAST_MS / 1000)
+    if (!today_is_storable(last_s) || !today_is_storable(offset_s))
         return STORE_DAMAGED;
     today->stored_s = last_s;
     if (today->loaded)
         return OK;
-    if (last_s == 0 && (status = guess_last_s(txn, &last_s)) != OK)
-        return status;
     today->loaded = true;
     today->slept_before_ms = slept_ms();
     today->changed_ms = clock_boot_ms();

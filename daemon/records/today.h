@@ -116,6 +116,8 @@ bool today_take_ask(struct node *node);
 /* Check whether the peer states its clock, but is not known to agree with this node's. */
 bool today_is_unsettled(const struct node *node, uint32_t peer);
 
+/* Check whether a time is early enough to be stored as the trusted one. */
+bool today_is_storable(uint64_t time_s);
 enum status today_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 /* Log a change of the verdict, and store the trusted time if that is due. */
 enum status today_turn(struct node *node) MUST_CHECK;

@@ -2,9 +2,8 @@
 /* last_backup.c - Store the records in the meta table:
  *
  *   "last_backups" -> [away, if there is one; any]
- *   "attended_backup" -> [away; attended], each if there is one; missing before 1.5.0
- *   record         =  [seconds, public signing key, edits, has chapters, backup key, place]
- *   "last_backup"  -> the first four elements of a record, as older versions store it */
+ *   "attended_backup" -> [away; attended], each if there is one
+ *   record         =  [seconds, public signing key, edits, has chapters, backup key, place] */
 #include "daemon/recovery/last_backup.h"
 #include "daemon/days/roll_custody.h"
 #include "daemon/records/today.h"
@@ -87,7 +86,6 @@ enum status last_backup_note_restore(const char *dir, int backup_fd, uint64_t ti
 static enum status load_records(struct store_txn *txn, const char *name,
                                 struct last_backup *last)
 {
-    const bool is_old = strcmp(name, META_LAST_BACKUP) == 0;
     struct mp_reader reader;
     struct slice value;
     const enum status status = store_get_meta(txn, name, &value);
@@ -95,35 +93,32 @@ static enum status load_records(struct store_txn *txn, const char *name,
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
     mp_reader_init(&reader, value);
-    for (size_t left = is_old ? 1 : mp_read_array(&reader, 2); left > 0; left--) {
+    for (size_t left = mp_read_array(&reader, 2); left > 0; left--) {
         struct backup_facts facts = { .place = PLACE_UNKNOWN };
 
-        mp_read_array_exact(&reader, is_old ? 4 : 6);
+        mp_read_array_exact(&reader, 6);
         facts.time_s = mp_read_uint(&reader, UINT64_MAX);
         mp_read_bin_exact(&reader, facts.sign_key, KEY_SIZE);
         facts.edits = mp_read_uint(&reader, UINT64_MAX);
         facts.has_chapters = mp_read_bool(&reader);
-        if (!is_old) {
-            mp_read_text(&reader, facts.key, sizeof facts.key);
-            facts.place = (enum backup_place)mp_read_uint(&reader, PLACE_DOWNLOADED);
-        }
+        mp_read_text(&reader, facts.key, sizeof facts.key);
+        facts.place = (enum backup_place)mp_read_uint(&reader, PLACE_DOWNLOADED);
         keep(last, &facts, 0);
     }
-    last->unstored = is_old;
+    last->unstored = false;
     return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
 }
 
 static enum status load_attended(struct store_txn *txn, struct last_backup *last)
 {
-    struct last_backup stored = { .unstored = true };
+    struct last_backup stored = { 0 };
     const enum status status = load_records(txn, META_ATTENDED, &stored);
 
-    if (!stored.unstored)
-        last->attended = stored.any;
+    last->attended = stored.any;
     return status;
 }
 
-/* Storing the records deletes their other sources, so any that exists is newer. */
+/* Storing the records deletes the time of a restored backup, so one that exists is newer. */
 enum status last_backup_load(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -134,7 +129,6 @@ enum status last_backup_load(struct node *node)
     if ((status = store_begin_read(node->turn->store, &txn)) != OK ||
         (status = load_records(&txn, META_LAST_BACKUPS, node->last_backup)) != OK ||
         (status = load_attended(&txn, node->last_backup)) != OK ||
-        (status = load_records(&txn, META_LAST_BACKUP, node->last_backup)) != OK ||
         (status = store_get_meta_uint(&txn, META_RESTORED, &restored_s)) != OK ||
         restored_s == 0 ||
         (status = store_get_meta_uint(&txn, META_RESTORED_FROM, &place)) != OK ||
@@ -197,7 +191,6 @@ void last_backup_turn(struct node *node)
         last->unstored = false;
     else if ((txn = turn_write(node)) != NULL &&
              turn_check(node, store_delete_meta(txn, META_RESTORED)) == OK &&
-             turn_check(node, store_delete_meta(txn, META_LAST_BACKUP)) == OK &&
              turn_check(node, store_put_meta(txn, META_ATTENDED, attended)) == OK)
         (void)turn_check(node, store_put_meta(txn, META_LAST_BACKUPS, any));
 }

@@ -220,9 +220,7 @@ static void outnumber_other_copy(struct node *node, const struct beat *beat)
     const uint64_t starts = beat->boot - boot_of(beat->epoch, 0);
 
     if (starts >= STARTS_MAX || turn_write(node) == NULL ||
-        turn_check(node, store_put_meta_uint(&node->turn->txn, META_BOOT, starts + 1)) != OK ||
-        turn_check(node, store_put_meta_uint(&node->turn->txn, META_CENSUS_BOOT, starts + 1)) !=
-            OK)
+        turn_check(node, store_put_meta_uint(&node->turn->txn, META_BOOT, starts + 1)) != OK)
         return;
     node->self->boot = starts + 1;
     log_event(LOG_WARNING,

@@ -29,32 +29,15 @@ static enum status count_recent(struct node *node, struct store_txn *txn)
     return store_put_meta_uint(txn, META_STARTS_S, until_s < most_s ? until_s : most_s);
 }
 
-static enum status note_upgrade(struct node *node, struct store_txn *txn)
-{
-    uint64_t stored = 0;
-    enum status status = store_get_meta_uint(txn, META_UPGRADED, &stored);
-
-    if (status == OK && stored == 0) {
-        stored = 1 + (node->self->boot == 0 ? 0 : clock_wall_s());
-        status = store_put_meta_uint(txn, META_UPGRADED, stored);
-    }
-    node->self->upgraded_s = stored - 1;
-    return status;
-}
-
 /* Commit the count before any heartbeat is sent, so that (boot, counter) never repeats. */
 static enum status put_boot(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
-    uint64_t census_boot = 0; /* see records/census_upgrade.h */
     enum status status;
 
     store_abort(&node->turn->txn);
     if ((status = store_begin_write(node->turn->store, &txn)) != OK ||
         (status = store_get_meta_uint(&txn, META_BOOT, &node->self->boot)) != OK ||
-        (status = note_upgrade(node, &txn)) != OK ||
-        (status = store_get_meta_uint(&txn, META_CENSUS_BOOT, &census_boot)) != OK ||
-        (status = store_put_meta_uint(&txn, META_CENSUS_BOOT, census_boot + 1)) != OK ||
         (status = store_put_meta_uint(&txn, META_BOOT, ++node->self->boot)) != OK ||
         (status = count_recent(node, &txn)) != OK)
         return status;
@@ -72,22 +55,4 @@ enum status boot_count(struct node *node)
         return status;
     full_note(node, status);
     return OK;
-}
-
-enum status boot_catch_up(struct node *node, const char *marker,
-                          enum status (*catch_up)(struct node *node))
-{
-    struct store_txn *txn = &node->turn->txn;
-    uint64_t noted = 0;
-    enum status status;
-
-    store_abort(txn);
-    if ((status = store_begin_write(node->turn->store, txn)) == OK &&
-        (status = store_get_meta_uint(txn, marker, &noted)) == OK &&
-        (noted == 0 || noted + 1 < node->self->boot))
-        status = catch_up(node);
-    if (status == OK && (status = store_put_meta_uint(txn, marker, node->self->boot)) == OK)
-        status = store_commit_turn(txn);
-    store_abort(txn);
-    return status == NO_SPACE || status == STORE_DAMAGED ? OK : status;
 }

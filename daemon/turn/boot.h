@@ -14,10 +14,5 @@
  * be read. In that case self->boot_counted stays false, and the caller must try again later.
  * The node sends no heartbeats until the start is counted. */
 enum status boot_count(struct node *node) MUST_CHECK;
-/* At startup, call `catch_up` in a write transaction if an older version has run since the last
- * start.  `marker` is a key of the meta table that such a version does not write.  If the disk
- * is full or the store is damaged, the next start tries again. */
-enum status boot_catch_up(struct node *node, const char *marker,
-                          enum status (*catch_up)(struct node *node)) MUST_CHECK;
 
 #endif

@@ -61,9 +61,10 @@ struct node_config {
     uint64_t store_size;      /* bytes; 0: STORE_SIZE_DEFAULT */
     bool sets_history_days;   /* false: HISTORY_DAYS */
     unsigned history_days;
-    uint32_t log_size;           /* size of the redo log in bytes; 0: no log */
-    bool packs;                  /* compress changes for peers that support it */
-    bool live_copy;              /* the directory was copied while its daemon ran */
+    unsigned file_grace; /* 1 + the days of upgrade/file_grace.h; 0: the file has none */
+    uint32_t log_size;   /* size of the redo log in bytes; 0: no log */
+    bool packs;          /* compress changes for peers that support it */
+    bool live_copy;      /* the directory was copied while its daemon ran */
     const char *backups_only_in; /* the setting backup_dir in a sandbox; NULL: anywhere */
     const char *sandbox;         /* description of the active sandbox; NULL: none */
     settings_function *settings; /* NULL if there is no configuration file */

@@ -136,6 +136,6 @@
 #define STORE_SIZE_MAX_REMEDY                                                                  \
     "make a backup and restore it on a 64-bit machine, or " STORE_SPACE_REMEDY
 #endif
-#define STORE_FORMAT 1
+#define STORE_FORMAT 2
 
 #endif

@@ -12,27 +12,28 @@ from redo_test import check_restores, write
 from trouble_test import names
 
 MEMBERS = 900  # too few for a merge to begin during one burst
-FORMAT_WITH_DEFERRED = 1 << 33
+JOURNAL, MDB_SET_RANGE = b"store.deferred.", 17
 
 
 class Value(ctypes.Structure):
     _fields_ = [("size", ctypes.c_size_t), ("data", ctypes.POINTER(ctypes.c_char))]
 
 
-def stored_format(directory):
+def first_key_from(directory, start):
     lmdb, ref = ctypes.CDLL("liblmdb.so.0"), ctypes.byref
     env, txn, meta, value = ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_uint(), Value()
-    key = Value(12, ctypes.create_string_buffer(b"store.format"))
+    cursor, key = ctypes.c_void_p(), Value(len(start), ctypes.create_string_buffer(start))
     error = (lmdb.mdb_env_create(ref(env)) or lmdb.mdb_env_set_maxdbs(env, 1)
              or lmdb.mdb_env_open(env, directory.encode(), 0, 0o600)
              or lmdb.mdb_txn_begin(env, None, 0, ref(txn))
              or lmdb.mdb_dbi_open(txn, b"meta", 0, ref(meta))
-             or lmdb.mdb_get(txn, meta, ref(key), ref(value)))
+             or lmdb.mdb_cursor_open(txn, meta, ref(cursor))
+             or lmdb.mdb_cursor_get(cursor, ref(key), ref(value), MDB_SET_RANGE))
     check(error == 0, "LMDB's error %d" % error)
-    number = int.from_bytes(value.data[:value.size], "big")
+    found = key.data[:key.size]
     lmdb.mdb_txn_abort(txn)
     lmdb.mdb_env_close(env)
-    return number
+    return found
 
 
 def has_journal(node):
@@ -44,7 +45,7 @@ def has_journal(node):
         shutil.copy(os.path.join(node.dir, "db", "data.mdb"), copy)
         if node.running():
             node.process.send_signal(signal.SIGCONT)
-        return bool(stored_format(copy) & FORMAT_WITH_DEFERRED)
+        return first_key_from(copy, JOURNAL).startswith(JOURNAL)
 
 
 def chapter_with_members(f):

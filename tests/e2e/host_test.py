@@ -187,7 +187,7 @@ def test_move_out_loses_nothing():
         check("host ctl fr keys backup" in host.host("add", f.invite("fr")), "no advice")
         key = Path(f.dir, "key.txt")
         key.write_text(host.host("ctl", "fr", "keys", "backup"))
-        host.file(NODES + "/fr/chapterd.conf").write_text("lapse_after_days = 30\n")
+        host.file(NODES + "/fr/chapterd.conf").write_text("history_days = 30\n")
         host.host("ctl", "fr", "backup", BACKUPS + "/fr/auto-election")
         f.hq.stop()
         member = json.loads(host.host("ctl", "fr", "--json", "members", "add", "name=Zoé Durand",

@@ -46,9 +46,7 @@ def told(node, kind, text):
 
 
 def set_grace(node, days):
-    with open(os.path.join(node.dir, "chapterd.conf"), "a") as file:
-        file.write("lapse_after_days = %s\n" % days)
-    node.ctl("config", "reload")
+    node.ctl("members", "year", "grace_days=%d" % days)
 
 
 def go_offline(f):
@@ -133,7 +131,7 @@ def test_a_grace_period():
     with Dated() as f:
         fr = f.join("fr")
         set_grace(fr, 31)
-        equal(fr.json("config", "show")["lapse_after_days"], "31")
+        equal(fr.json("members", "year")["grace_days"], 31)
         ids = fill(fr, (20, "2031-06-30"), (9, JULY), (3, None))
         f.pass_to(JULY)
         equal(figures(f.signed(JULY), "fr"), (32, 20))
@@ -147,10 +145,7 @@ def test_a_grace_period():
         equal(figures(f.signed(AUGUST), "fr"), (12, 9))
         equal(having(fr, "lapsed"), set(ids[:20]) | {late})
         for wrong in ("366", "-1", "1000", "soon"):
-            path = os.path.join(f.dir, "wrong.conf")
-            with open(path, "w") as file:
-                file.write("lapse_after_days = %s\n" % wrong)
-            code, out, err = fr.ctl("config", "check", path, check=False)
+            code, out, err = fr.ctl("members", "year", "grace_days=" + wrong, check=False)
             check(code != 0 and "from 0 to 365" in out + err, (wrong, code, out, err))
 
 

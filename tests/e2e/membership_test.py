@@ -201,10 +201,7 @@ def test_renew():
 
 def test_grace_period():
     with Dated() as f:
-        f.hq.stop()
-        with open(os.path.join(f.hq.dir, "chapterd.conf"), "a") as file:
-            file.write("lapse_after_days = 30\n")
-        f.hq.start()
+        f.hq.ctl("members", "year", "grace_days=30")
         path = write(f, "name,expires", "Within,2031-05-21", "Beyond,2031-05-20")
         f.hq.ctl("import", path, "--apply")
         within, beyond = f.hq.json("members", "list")

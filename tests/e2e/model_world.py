@@ -47,27 +47,26 @@ class World(contextlib.ExitStack):
         self.names = itertools.product(FAMILY_NAMES, GIVEN_NAMES)
         self.apis = {}
         self.removals = collections.Counter()  # by office and date
-        self.grace_in_file = set()  # the offices whose chapterd.conf has the grace period
+        self.fixed_grace = set()  # the offices that never change their grace period
         self.endless = set()  # the people whose membership had no end, as last compared
         self.results = {}  # what a lost disk must not change
         self.lost_rolls = set()  # (office, date), as an alarm has named them
 
-    def configure(self, node, lapse_after_days=None):
+    def configure(self, node):
         """Keep the file outside the node's directory, which a restore replaces."""
         with open(node.dir + ".conf", "w") as file:
             file.write("backups_copied = yes\n")
-            if lapse_after_days is not None:
-                file.write("lapse_after_days = %d\n" % lapse_after_days)
         node.options = ["--config", file.name]
 
-    def found_chapter(self, code, lapse_after_days=None):
+    def found_chapter(self, code, grace_days=None):
         node = self.f.join(code, start=False)
         self.model.offices[code] = Office()
-        self.configure(node, lapse_after_days)
-        if lapse_after_days is not None:
-            self.grace_in_file.add(code)
-            self.model.offices[code].grace_days = lapse_after_days
+        self.configure(node)
         node.start().wait_roster()
+        if grace_days is not None:
+            self.fixed_grace.add(code)
+            self.model.offices[code].grace_days = grace_days
+            node.ctl("members", "year", "grace_days=%d" % grace_days)
 
     def api(self, code):
         if code not in self.apis:

@@ -27,7 +27,7 @@ def extract(files, *options):
 
 def test_the_pattern_tells_names_from_english():
     for text in ("use --again", "run chapterctl web", 'try "members add"', "review: (external_id)",
-                 '"expires" is empty', "set mail=no", "set lapse_after_days", "members.find failed",
+                 '"expires" is empty', "set mail=no", "set history_days", "members.find failed",
                  "le champ «\u00a0kind\u00a0»"):
         check(re.search(PATTERN, text), "not found in: " + text)
     for text in ("It expires soon.", "The members show up.", '"Name" is empty',

@@ -94,7 +94,7 @@ def published(node: Node) -> dict[str, object]:
             if change["type"] == "settings"}
 
 
-def check_inheritance(f: Dated, chapter: Node, with_file: Node) -> None:
+def check_inheritance(f: Dated, chapter: Node, with_grace: Node) -> None:
     """R26.5.  Both chapters begin with a year of their own."""
     check("inherit" in f.hq.ctl("members", "year", "ends=06-30", "grace_days=20")[1], "not said")
     new = f.join("nl")
@@ -107,11 +107,11 @@ def check_inheritance(f: Dated, chapter: Node, with_file: Node) -> None:
     equal(setting(chapter, "ends=none"), (None, "own", None, None))
     equal(setting(chapter, "ends=hq", "grace_days=none"), ("06-30", "hq", None, "own"))
     equal(setting(chapter, "grace_days=hq"), ("06-30", "hq", 20, "hq"))
-    equal(setting(with_file, "ends=hq"), ("06-30", "hq", 2, "file"))
+    equal(setting(with_grace, "ends=hq"), ("06-30", "hq", 2, "own"))
     f.agree()
     equal(published(f.hq),
           {"hq": {"ends": 630, "grace_days": 20}, "fr": {}, "be": {"ends": 1231},
-           "lu": {"fee": 2, "lapse_after_days": 2}})
+           "lu": {"fee": 2, "grace_days": 2}})
 
 
 def test_new_year() -> None:
@@ -127,8 +127,8 @@ def test_new_year() -> None:
         strict.ctl("members", "year", "ends=12-31")
         check("most memberships" not in str(strict.status()), "the suggestion stays")
         set_grace(gentle, 2)
-        equal(gentle.json("members", "year", "ends=12-31")["grace_in_file"], True)
-        equal(gentle.json("members", "year", "grace_days=10")["grace_in_file"], False)
+        equal(gentle.json("members", "year", "ends=12-31")["grace_days"], 2)
+        equal(gentle.json("members", "year", "grace_days=10")["grace_days"], 10)
 
         f.pass_to("2031-12-05 12:00")
         f.hurry_until(lambda: all(outlook(node) for node in nodes), MENDED, "the warnings")
@@ -152,8 +152,8 @@ def test_new_year() -> None:
         equal((year["ends"], year["grace_days"]), ("12-31", 10))
         wait_until(lambda: gentle.status()["node"]["state"] == "ok", MENDED, "lu has recovered")
         equal(gentle.json("members", "year")["fee"], "chapter")
+        equal(gentle.json("members", "year", "grace_days=")["grace_days"], None)
         set_grace(gentle, 2)
-        equal(gentle.json("members", "year", "grace_days=")["grace_days"], 2)
         check_inheritance(f, strict, gentle)
 
 

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Today's daemon opens federations that three earlier commits wrote, and gives the same answers."""
+"""Today's daemon opens federations that earlier releases wrote, and gives the same answers.
+
+Each conversion is first interrupted at every write."""
 
 import json
 import os
@@ -7,12 +9,16 @@ import tarfile
 
 from released_test import HERE, WIDE, own_network  # also puts e2e/ on the path
 from applying import matches, members
+from crashes import kill_at_each_write
 from dated import Dated
 from federation import HEARD, MENDED, Node, check, fit_marker, main, wait_until
 from skips import not_applicable, skip_all
 
 # Keys whose values depend on when or where the question is asked.
 VARYING = {"as_of", "chapters_current", "stale_chapters", "version"}
+REMOVED = {"grace_in_file"}  # see the changelog
+# A chapter gives layers to the linked members of 1.0.0, which rewrites them with the same values.
+WITHOUT_LAYERS = {"8a51596"}
 
 
 class History(Dated):
@@ -29,6 +35,7 @@ class History(Dated):
         for code in ("hq", "fr", "lu"):
             self.nodes[code] = Node(self, code)
             fit_marker(self.nodes[code].dir)
+            kill_at_each_write(self.nodes[code])
             if self.alone:
                 self.alone(self, self.nodes[code].start())
                 self.nodes[code].stop()
@@ -43,7 +50,7 @@ class History(Dated):
 def differences(old, new, path=""):
     """List what `new` lacks or changes.  It may have additional keys."""
     if isinstance(old, dict) and isinstance(new, dict):
-        return [found for key in old.keys() - VARYING
+        return [found for key in old.keys() - VARYING - REMOVED
                 for found in differences(old[key], new.get(key, "no such key"), path + "." + key)]
     if isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         return [found for pair in zip(old, new) for found in differences(*pair, path + "[]")]
@@ -64,9 +71,31 @@ def corrected(answer):
     return {**answer, "review": [row for row in rows if row["reasons"] or row["undated"]]}
 
 
+def without_alias(member):
+    """Version 1.9.0 showed a mirror's mark under two names."""
+    return {key: value for key, value in member.items()
+            if key != "mirrored" or "chapterd:mirrored" not in member}
+
+
+def rewritten(member):
+    return {key: value for key, value in member.items() if key != "seq" or "hq_link" not in member}
+
+
+def each_member(change, words, answer):
+    if words[:2] == ["members", "show"]:
+        return change(answer)
+    return list(map(change, answer)) if words[:2] == ["members", "list"] else answer
+
+
 def check_answers(f, answers):
     for code, words, old in answers:
-        found = differences(corrected(old), answer_to(f.nodes[code], words))
+        old = each_member(without_alias, words, corrected(old))
+        new = answer_to(f.nodes[code], words)
+        if f.folder in WITHOUT_LAYERS:
+            old = each_member(rewritten, words, old)
+            if words == ["members", "list"]:
+                old, new = (sorted(rows, key=lambda row: row["id"]) for rows in (old, new))
+        found = differences(old, new)
         check(not found, "%s at %s: %s" % (words, code, found[:5]))
 
 
@@ -102,7 +131,7 @@ def test_e81728c():
 
 
 def finish_work(f):
-    """The transfer and the application that version 1.8.0 left open come to their ends."""
+    """The transfer and the application that the release left open come to their ends."""
     fr, lu = f.nodes["fr"], f.nodes["lu"]
     offer, = lu.json("members", "transfers")
     lu.ctl("members", "transfers", "accept", offer["id"])
@@ -119,19 +148,33 @@ def restore_backup(f):
     os.rename(fr.dir, fr.dir + "-lost")
     f.daemon("restore", os.path.join(f.dir, "fr.backup"), "--dir", fr.dir,
              "--identity", os.path.join(f.dir, "backup.key"))
-    fr.start()
+    os.remove(fr.log)
+    kill_at_each_write(fr).start()
     f.hurry_until(lambda: fr.status()["node"]["state"] == "ok", HEARD, "fr is back")
+
+
+def test_8a51596():
+    same_answers_and_undo("8a51596", finish_work, begins="2027-03-15 00:15")
 
 
 def test_0090720():
     same_answers_and_undo("0090720", finish_work, begins="2027-03-15 00:15")
 
 
-def test_the_backup_of_0090720():
+def test_6317d9b():
+    same_answers_and_undo("6317d9b", finish_work, begins="2027-03-15 00:15")
+
+
+def test_the_backups():
     if not WIDE:
         not_applicable("the stores need a machine with 64-bit addresses")
         return
-    with History("0090720", begins="2027-03-15 00:15") as f:
+    for folder in "8a51596", "0090720", "6317d9b":
+        check_backup(folder)
+
+
+def check_backup(folder):
+    with History(folder, begins="2027-03-15 00:15") as f:
         restore_backup(f)
         check_answers(f, [(code, words, old) for code, words, old in f.recorded["answers"]
                           if (code == "fr" and words[0] != "log") or words == ["members", "list"]])
@@ -142,4 +185,4 @@ def test_the_backup_of_0090720():
 if __name__ == "__main__":
     if not own_network():
         skip_all("this system does not allow creating a network namespace")
-    main(test_4e92554, test_e81728c, test_0090720, test_the_backup_of_0090720)
+    main(test_4e92554, test_e81728c, test_8a51596, test_0090720, test_6317d9b, test_the_backups)

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Today's daemon opens a federation of version 1.0.0, and continues what that version began.
+"""Today's daemon opens federations of 1.0.0 and 1.9.0, and continues what they began.
 
-record.py wrote the federation, with the people below."""
+record.py wrote them, with the people below."""
 
 import csv
+import functools
 import json
 import os
 
@@ -13,7 +14,7 @@ from applying import approve, linked, matches, members, record
 from federation import HEARD, MENDED, check, main, wait_until
 from skips import not_applicable, skip_all
 
-VERSION = "1.0.0"
+VERSIONS = ("1.0.0", "1.9.0")
 PAID = {"joined": "2019-03-04", "expires": "2099-12-31"}
 KEPT = {"name": "Zoé Lebœuf", "email": "zoe@example.org", "member_class": "fellow", **PAID}
 MERGED = {"name": "Zoé Weiß", "email": "weiss@example.org", "city": "Metz", "mail": "no", **PAID}
@@ -92,7 +93,7 @@ def check_store(f, node):
 
 
 def check_layers_change_nothing(f):
-    """Once fr has met HQ, it writes its linked members again, with the same values."""
+    """Once fr has met HQ, it writes the linked members of 1.0.0 again, with the same values."""
     before = [member for code, words, old in f.recorded["answers"]
               if (code, words) == ("fr", ["members", "list"]) for member in old
               if member["chapter"] == "fr" and "hq_link" in member]
@@ -100,13 +101,24 @@ def check_layers_change_nothing(f):
 
     def is_rewritten(old):
         new = record(f.nodes["fr"], old["id"])
-        return new["seq"] > old["seq"] and matches(new, {**old, "seq": new["seq"]})
+        return ((new["seq"] > old["seq"] or f.folder != "1.0.0")
+                and matches(new, {**old, "seq": new["seq"]}))
 
     wait_until(lambda: all(map(is_rewritten, before)), MENDED, "the members have layers")
 
 
-def test_everything_is_there():
-    with History(VERSION, alone=check_store) as f:
+def for_each_version(test):
+    @functools.wraps(test)
+    def run():
+        for version in VERSIONS:
+            test(version)
+
+    return run
+
+
+@for_each_version
+def test_everything_is_there(version):
+    with History(version, alone=check_store) as f:
         check_layers_change_nothing(f)
         erasure = f.nodes["fr"].ask("members.erase", id=f.recorded["ids"]["erased"])
         check(erasure["done"] and erasure["clean"], erasure)
@@ -114,8 +126,9 @@ def test_everything_is_there():
         check_health(f)
 
 
-def test_the_work_goes_on():
-    with History(VERSION) as f:
+@for_each_version
+def test_the_work_goes_on(version):
+    with History(version) as f:
         fr, lu, ids = f.nodes["fr"], f.nodes["lu"], f.recorded["ids"]
         check_merge_is_undone(fr, ids)
         check_mirror_knows_its_members(lu)
@@ -124,8 +137,9 @@ def test_the_work_goes_on():
         check_health(f)
 
 
-def test_the_encrypted_backup():
-    with History(VERSION) as f:
+@for_each_version
+def test_the_encrypted_backup(version):
+    with History(version) as f:
         fr = f.nodes["fr"]
         fr.stop()
         os.rename(fr.dir, fr.dir + "-lost")

@@ -18,7 +18,8 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 
 from control import rows  # noqa: E402
-from federation import (MENDED, Federation, Node, check, fit_marker, main,  # noqa: E402
+from crashes import kill_at_each_write  # noqa: E402
+from federation import (BIN, MENDED, Federation, Node, check, fit_marker, main,  # noqa: E402
                         wait_until)
 from skips import skip_all  # noqa: E402
 
@@ -27,6 +28,7 @@ SIOCGIFFLAGS, SIOCSIFFLAGS, IFF_UP = 0x8913, 0x8914, 1
 WIDE = sys.maxsize > 2**32  # the stores are of a machine with 64-bit addresses
 FORMATS = sorted(int(name[len("store-"):]) for name in os.listdir(HERE)
                  if name.startswith("store-"))
+FOLDERS = ["47a9a23", *("store-%d" % number for number in FORMATS)]
 # keys that store 1's version did not tell
 ADDED_TO_COUNTS = {"incomplete": False, "missing": 0, "revoked": 0, "source": "now",
                    "chapters_revoked": 0, "group_rows": [], "groups": 0, "groups_current": 0,
@@ -58,15 +60,14 @@ def own_network():
 
 
 class Released(Federation):
-    """The federation of a store format, its nodes not yet started."""
+    """The federation in a folder, its nodes not yet started."""
 
-    def __init__(self, store_format):
+    def __init__(self, folder):
         super().__init__()
-        self.store_format = store_format
+        self.folder = folder
 
     def found(self):
-        with tarfile.open(os.path.join(HERE, "store-%d" % self.store_format,
-                                       "federation.tar.xz")) as archive:
+        with tarfile.open(os.path.join(HERE, self.folder, "federation.tar.xz")) as archive:
             archive.extractall(self.dir)
         with open(os.path.join(self.dir, "expected.json")) as file:
             self.expected = json.load(file)
@@ -111,14 +112,15 @@ def goes_on(f, node, before):
     result = node.add(name="Written by today's daemon", country="FR")
     check(result["ok"] and result["seq"] == seq + 1,
           "%s stood at %d and goes on with %s" % (node.code, seq, result))
-    last = seq + 1 + (node is not f.hq)  # a chapter then publishes its settings
+    # A chapter of format 1 then publishes its settings.
+    last = seq + 1 + (node is not f.hq and f.folder != FOLDERS[-1])
     wait_until(lambda: node.feeds()[node.code][:2] == (epoch, last), MENDED,
                "epoch and seq of " + node.code)
 
 
 def test_goes_on():
-    for store_format in FORMATS:
-        with Released(store_format) as f:
+    for folder in FOLDERS:
+        with Released(folder) as f:
             for node in f.nodes.values():
                 node.start()
                 check(node.counters()["rows_recounted"] == 0, "a start that works through all rows")
@@ -134,15 +136,24 @@ def test_goes_on():
             f.check_logs()
 
 
+def test_crashes_during_the_conversion():
+    for folder in FOLDERS[:-1]:
+        with Released(folder) as f:
+            for node in f.nodes.values():
+                all_is_there(kill_at_each_write(node).start(), f.expected[node.code])
+            f.verify_all()
+            f.check_logs()
+
+
 def test_backup():
     """A backup of that version brings back also what never left the chapter."""
-    for store_format in FORMATS:
-        with Released(store_format) as f:
+    for folder in FOLDERS:
+        with Released(folder) as f:
             f.hq.start()
             fr = f.nodes["fr"]
             os.rename(fr.dir, fr.dir + "-lost")
             f.daemon("restore", os.path.join(f.dir, "fr.backup"), "--dir", fr.dir)
-            fr.start()
+            kill_at_each_write(fr).start()
             wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "fr is back")
             shown = f.expected["fr"]["shown"]
             same({i: fr.ask("members.get", id=i)["member"] for i in shown}, shown, "members of fr")
@@ -150,8 +161,8 @@ def test_backup():
 
 def test_on_a_smaller_machine():
     """LMDB's files do not go from 64 bits to 32.  The daemon says so, and a backup does go."""
-    for store_format in FORMATS:
-        with Released(store_format) as f:
+    for folder in FOLDERS:
+        with Released(folder) as f:
             fr = f.nodes["fr"]
             code, _, err = f.daemon("run", "--dir", fr.dir, check=False)
             check(code == 1 and "backup FILE with the original chapterd" in err, err)
@@ -165,7 +176,7 @@ def test_on_a_smaller_machine():
 
 def test_each_format_is_here():
     """Who raises the store's format brings a store of it."""
-    out = subprocess.run([os.path.join(os.environ["CHAPTERD_BIN"], "chapterd"), "version"],
+    out = subprocess.run([os.path.join(BIN, "chapterd"), "version"],
                          check=True, text=True, stdout=subprocess.PIPE).stdout
     newest = int(re.search(r"store format (\d+)", out).group(1))
     check(FORMATS == list(range(1, newest + 1)), "stores of formats %s, not 1 to %d" % (
@@ -175,4 +186,5 @@ def test_each_format_is_here():
 if __name__ == "__main__":
     if not own_network():
         skip_all("this system does not allow creating a network namespace")
-    main(test_each_format_is_here, *([test_goes_on, test_backup] if WIDE else [test_on_a_smaller_machine]))
+    main(test_each_format_is_here, *([test_goes_on, test_crashes_during_the_conversion, test_backup]
+                                     if WIDE else [test_on_a_smaller_machine]))

@@ -100,7 +100,7 @@ static enum member_status status_by_rule(const struct sim_applicant *applicant, 
 {
     const struct sim_member *record = &applicant->at[0];
     const struct sim_member *member = &applicant->at[index];
-    const long grace_days = strtol(sim_days_setting("lapse_after_days"), NULL, 10);
+    const int32_t grace_days = sim_days_grace() > 0 ? sim_days_grace() : 0;
     const bool overdue =
         member->has_term && today_begun(world.nodes[index].node) >= sim_dates[0] + grace_days;
     const enum member_status alone =

@@ -13,6 +13,7 @@
 #include "daemon/trust/standing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
+#include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -65,6 +66,13 @@ void sim_days_forget(void)
 static bool has_days(void)
 {
     return world.plan.faults >> FAULT_MIDNIGHT & 1;
+}
+
+void sim_days_store_grace(struct store_txn *txn)
+{
+    if (has_days() && sim_days_grace() >= 0)
+        sim_must(store_put_meta_uint(txn, META_CARRIED_GRACE, 1 + (uint64_t)sim_days_grace()),
+                 "grace");
 }
 
 static bool is_past(int day, int64_t at_ms)
@@ -345,7 +353,6 @@ void sim_days_check(int index)
     if (!has_days() || index == world.plan.nodes)
         return;
     world.active = index;
-    node->self->config.setting = sim_days_setting;
     for (int day = 0; day < SIM_DAYS; day++) {
         struct origins_day *own = &origins[index][day];
 

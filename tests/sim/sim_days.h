@@ -6,6 +6,7 @@
 #ifndef CHAPTERD_SIM_SIM_DAYS_H
 #define CHAPTERD_SIM_SIM_DAYS_H
 
+#include "daemon/io/store.h"
 #include "proto/members/tally.h"
 #include "tests/sim/sim_plan.h"
 
@@ -34,8 +35,10 @@ struct sim_truth {
 void sim_days_count(struct node *node, int32_t date, struct sim_truth *out);
 /* Note the members who have followed a record at HQ that had ended by the date (R23.8). */
 void sim_days_follow(struct node *node, int32_t date, struct sim_truth *truth);
-/* Return a setting of the nodes.  Some seeds choose a grace period. */
-const char *sim_days_setting(const char *name);
+/* Return the grace period that some seeds give to every node, or YEAR_NO_GRACE. */
+int32_t sim_days_grace(void);
+/* Store that period in a new directory, as the conversion of an old store does. */
+void sim_days_store_grace(struct store_txn *txn);
 
 extern bool sim_days_always; /* in every plan, not in one of three */
 

@@ -4,6 +4,7 @@
 #include "daemon/gate/link_facts.h"
 #include "daemon/io/store.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/own/year.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
 #include "tests/sim/sim_days.h"
@@ -29,18 +30,17 @@ static struct member {
 } members[MEMBERS_MAX];
 static size_t member_count;
 
-const char *sim_days_setting(const char *name)
+int32_t sim_days_grace(void)
 {
-    static const char *const graces[] = { "", "", "", "", "0", "1" };
+    const int32_t choice = (int32_t)(sim_mix(world.plan.seed, 238) % 6);
 
-    return strcmp(name, "lapse_after_days") == 0 ? graces[sim_mix(world.plan.seed, 238) % 6]
-                                                 : "";
+    return choice < 4 ? YEAR_NO_GRACE : choice - 4;
 }
 
 static void add_active(const struct member_facts *facts, const struct change *row, int32_t date)
 {
     const struct slice value = row->value[0];
-    const char *grace = sim_days_setting("lapse_after_days");
+    const int32_t grace = sim_days_grace();
     struct member *member = &members[member_count++];
     uint64_t updated_s = 0;
     struct slice text;
@@ -50,10 +50,10 @@ static void add_active(const struct member_facts *facts, const struct change *ro
     memcpy(member->id, row->id, ID_SIZE);
     if (mp_map_get_text(value, "expires", &text) && !date_parse(text, &member->expires))
         sim_fail("a member has a malformed expiry date");
-    member->last_day = member->expires + (int32_t)strtol(grace, NULL, 10);
+    member->last_day = member->expires + (grace == YEAR_NO_GRACE ? 0 : grace);
     if (member->last_day >= date)
         return;
-    if (grace[0] == '\0')
+    if (grace == YEAR_NO_GRACE)
         member->group_day[EXPIRED_TOGETHER] = member->last_day;
     if (mp_map_get_uint(value, "updated", &updated_s) &&
         (int32_t)(updated_s / DATE_SECONDS) > member->last_day)

@@ -9,6 +9,7 @@
 #include "daemon/turn/meta.h"
 #include "proto/token.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_days.h"
 
 static enum status put_text(struct store_txn *txn, const char *name, const char *text)
 {
@@ -38,6 +39,7 @@ void sim_make_directory(int index)
     sim_must(put_text(&txn, META_ADVERTISE, sim->address), "advertise");
     sim_must(put_text(&txn, META_HQ_ADDRESS, world.nodes[0].address), "hq address");
     sim_must(store_put_meta(&txn, META_HQ_CURVE, slice_of(hq_curve, KEY_SIZE)), "hq curve");
+    sim_days_store_grace(&txn);
     sim_must(store_commit_turn(&txn), "commit");
     store_close(&store);
 }

@@ -25,7 +25,7 @@ static void test_earlier_notes_of_edited_fields(void **state)
         uint8_t bytes[64];
         struct mp_writer writer;
         struct uncertain note;
-        struct slice stored;
+        struct uncertain again;
 
         mp_writer_init(&writer, bytes, sizeof bytes);
         mp_write_array(&writer, 36);
@@ -36,8 +36,8 @@ static void test_earlier_notes_of_edited_fields(void **state)
         assert_int_equal(note.lost, 3);
         assert_int_equal(uncertain_is_settled(&note, slice_of_text("mail")), used == 36);
         assert_ok(uncertain_put(node, id, note));
-        assert_ok(store_get_meta(&node->turn->txn, key, &stored));
-        assert_true(used == 36 || slice_equal(stored, mp_writer_bytes(&writer)));
+        assert_true(uncertain_get(node, id, &again));
+        assert_memory_equal(&again, &note, sizeof note);
     }
 }
 

@@ -58,15 +58,6 @@ static void merge_all(struct place *place)
         assert_ok(store_merge_deferred(place->store, ROWS_PER_SLICE));
 }
 
-static uint64_t stored_format(struct place *place)
-{
-    uint64_t format = 0;
-
-    reopen(place);
-    assert_ok(meta_get_own(&place->txn, META_FORMAT, &format));
-    return format;
-}
-
 static void a_single_update_is_not_deferred(void **state)
 {
     struct place *place = *state;
@@ -76,7 +67,7 @@ static void a_single_update_is_not_deferred(void **state)
     assert_int_equal(store_deferred_count(place->store), 0);
 }
 
-static void the_format_number_shows_a_journal(void **state)
+static void the_data_file_has_the_journal_until_a_merge(void **state)
 {
     static const uint8_t example[32] = { 2, [4] = 5, [12] = 9, [21] = 1 };
     struct place *place = *state;
@@ -84,12 +75,12 @@ static void the_format_number_shows_a_journal(void **state)
 
     defer_one_update(place);
     assert_ok(store_end_log(place->store));
-    assert_int_equal(stored_format(place), STORE_FORMAT | FORMAT_WITH_DEFERRED);
+    reopen(place);
     assert_ok(table_get(&place->txn, TABLE_META, first_chunk, &chunk));
     assert_memory_equal(chunk.data, example, sizeof example);
     assert_ok(store_check_order(place->store));
     merge_all(place);
-    assert_int_equal(stored_format(place), STORE_FORMAT);
+    reopen(place);
     assert_status(table_get(&place->txn, TABLE_META, first_chunk, &chunk), NOT_FOUND);
     assert_rows(place, GENERATION, TIERS_BOTH, 7, "8@8 fh, 9@10 fh");
 }
@@ -178,7 +169,7 @@ int main(void)
 #define OPEN(test) cmocka_unit_test_setup_teardown(test, place_make, place_free)
     const struct CMUnitTest tests[] = {
         OPEN(a_single_update_is_not_deferred),
-        OPEN(the_format_number_shows_a_journal),
+        OPEN(the_data_file_has_the_journal_until_a_merge),
         OPEN(a_backup_is_the_same_before_and_after_a_merge),
         OPEN(a_damaged_journal_is_reported),
         OPEN(scattered_updates_write_less_than_half_a_page_each),

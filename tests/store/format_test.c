@@ -60,7 +60,7 @@ static void meta(void **state)
 
     assert_ok(store_put_meta_uint(&place->txn, "boot", 7));
     assert_entry(place, TABLE_META, "626f6f74", "0000000000000007");
-    assert_entry(place, TABLE_META, "73746f72652e666f726d6174", "0000000000000001");
+    assert_entry(place, TABLE_META, "73746f72652e666f726d6174", "0000000000000002");
 }
 
 static void rows(void **state)

@@ -216,37 +216,6 @@ static void a_range_is_pruned_whole(void **state)
     assert_history(place);
 }
 
-static bool data_file_requires_ranges(struct place *place)
-{
-    CLEANUP(store_abort) struct store_txn txn = { 0 };
-    uint64_t format = 0;
-
-    assert_ok(store_begin_snapshot(place->store, &txn));
-    assert_ok(meta_get_own(&txn, META_FORMAT, &format));
-    return (format & ~FORMAT_WITH_REDO) > STORE_FORMAT; /* as older versions test it */
-}
-
-static void older_versions_refuse_ranges(void **state)
-{
-    struct place *place = *state;
-    struct slice format;
-
-    assert_ok(store_append_history(&place->txn, 5, slice_of_text("plain")));
-    assert_ok(store_log_turn(&place->txn, 64 * 1024));
-    assert_int_equal(place->store->redo.state, REDO_OPEN);
-    assert_false(data_file_requires_ranges(place));
-    assert_ok(store_begin_write(place->store, &place->txn));
-    add(place, 1);
-    assert_ok(store_log_turn(&place->txn, 64 * 1024));
-    assert_true(data_file_requires_ranges(place));
-    assert_ok(store_end_log(place->store));
-    assert_true(data_file_requires_ranges(place));
-    reopen(place);
-    assert_ok(table_get(&place->txn, TABLE_META, slice_of_text(META_FORMAT), &format));
-    assert_true(redo_strip(slice_of_text(META_FORMAT), &format)); /* for a backup */
-    assert_memory_equal(format.data, "\0\0\0\4\0\0\0\1", 8);
-}
-
 static void damaged_ranges_are_reported(void **state)
 {
     const struct store_addition addition = addition_of(1);
@@ -271,9 +240,11 @@ int main(void)
 {
 #define OPEN(test) cmocka_unit_test_setup_teardown(test, set_up, place_free)
     const struct CMUnitTest tests[] = {
-        OPEN(ranges_read_like_entries),      OPEN(a_failed_turn_leaves_nothing),
-        OPEN(purged_members_leave_no_trace), OPEN(a_range_is_pruned_whole),
-        OPEN(older_versions_refuse_ranges),  cmocka_unit_test(damaged_ranges_are_reported),
+        OPEN(ranges_read_like_entries),
+        OPEN(a_failed_turn_leaves_nothing),
+        OPEN(purged_members_leave_no_trace),
+        OPEN(a_range_is_pruned_whole),
+        cmocka_unit_test(damaged_ranges_are_reported),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

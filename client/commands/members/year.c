@@ -13,8 +13,6 @@ static const char *origin_of(const json_t *year, const char *key)
 {
     const char *from = json_text(year, key);
 
-    if (strcmp(from, "file") == 0)
-        return " (lapse_after_days in chapterd.conf, until you set grace_days)";
     return strcmp(from, "hq") == 0 ? " (inherited from HQ)"
            : from[0] != '\0'       ? " (set here)"
                                    : "";
@@ -58,8 +56,7 @@ COMMAND(members_year, "members", "year", "[FIELD=VALUE...]",
         "show or set the day on which memberships end", WORDS(0, 3),
         "  ends=MM-DD    the last day of the membership year. New and renewed\n"
         "                memberships end on it, and lapse without confirmation.\n"
-        "  grace_days=N  keep expired members active for N days, from 0 to 365. This\n"
-        "                overrides lapse_after_days in chapterd.conf.\n"
+        "  grace_days=N  keep expired members active for N days, from 0 to 365.\n"
         "  fee=WHO       who charges the members who joined at HQ: hq or chapter\n"
         "\n"
         "Each can be none. A chapter inherits HQ's year with ends=hq grace_days=hq.\n"

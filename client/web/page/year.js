@@ -22,9 +22,6 @@ function editYear(year) {
     const [month = "", day = ""] = (year.suggested_ends ?? (year.ends_from === "hq" ? "hq" : year.ends))?.split("-") ?? [];
     const months = Array.from({ length: 12 }, (unused, at) => twoDigits(at + 1))
         .map((value) => [value, nameOf(`${value}-01`, { month: "long" })]);
-    const graceHint = year.grace_in_file
-        ? _("Your administrator has set the current grace period. A number here replaces it.")
-        : _("Expired members stay active and are counted for this long. Then they lapse without confirmation.");
 
     return openDialog({ title: _("Membership year"), confirm: _("Save"), content: [
         year.suggested_ends && el("p", {}, sayDay(_("Most of your memberships end on {day}."), year.suggested_ends)),
@@ -34,7 +31,8 @@ function editYear(year) {
               [...year.is_hq ? [] : [["hq", _("Same as headquarters")]], ["", _("No common end")], ...months]),
         field("ends", _("Last day"), { type: "number", min: 1, max: 31, value: day && Number(day) }),
         field("grace_days", _("Grace period in days (optional)"),
-              { type: "number", min: 0, max: 365, value: year.grace_from === "own" ? year.grace_days : null, hint: graceHint }),
+              { type: "number", min: 0, max: 365, value: year.grace_from === "own" ? year.grace_days : null,
+                hint: _("Expired members stay active and are counted for this long. Then they lapse without confirmation.") }),
         !year.is_hq && field("fee", _("Members who joined at headquarters renew"), { value: year.fee ?? "",
             hint: _("By default, they renew at headquarters if they have an end date there. Their dates and statuses follow your choice at once.") }, [
             ["", _("Default")], ["hq", _("Always at headquarters")], ["chapter", _("At this chapter")]]),

@@ -80,26 +80,6 @@ static bool holds_federation(const struct node *node)
     return node->self->is_hq && node->roster->count > 1;
 }
 
-/* An earlier version recorded only the time of a backup, for the reports on erasures. */
-static bool find_facts(struct node *node, struct store_txn *txn,
-                       const struct backup_record *record, struct backup_facts *out)
-{
-    char key[META_NAME_SIZE] = "";
-    struct made_backup listed;
-    bool found = record->exists;
-
-    *out = record->facts;
-    while (!record->exists && record == &node->last_backup->any && txn != NULL &&
-           files_next_backup(txn, key, &listed) == OK) {
-        if (listed.path[0] != '/') /* a download, which was not confirmed */
-            continue;
-        *out = (struct backup_facts){ .time_s = listed.time_ms / 1000, .has_chapters = true };
-        memcpy(out->sign_key, node->self->identity.sign.public_key, KEY_SIZE);
-        found = true;
-    }
-    return found;
-}
-
 /* A start in the future comes from a wrong clock, and must not put off a warning. */
 static bool grace_is_over(uint64_t start_s, uint64_t now_s)
 {
@@ -122,11 +102,10 @@ static struct verdict judge(struct node *node, const struct backup_record *recor
     const uint64_t now_s = today_stamp_s(node);
     const bool roll_unsaved = roll_custody_unsaved(node) != 0;
     struct store_txn *txn = turn_read(node);
-    struct backup_facts facts;
-    struct verdict verdict = {
-        .exists = find_facts(
-            node, txn, last_backup_is_copied(node) ? &node->last_backup->any : record, &facts)
-    };
+    const struct backup_record *newest =
+        last_backup_is_copied(node) ? &node->last_backup->any : record;
+    const struct backup_facts facts = newest->facts;
+    struct verdict verdict = { .exists = newest->exists };
     char key[AGE_RECIPIENT_SIZE] = "";
     uint64_t edits = 0;
 

@@ -40,17 +40,13 @@ static void write_setting(struct mp_writer *writer, const struct node *node,
                           struct year_settings own)
 {
     const struct year year = year_of(node);
-    const bool in_file =
-        own.of[YEAR_GRACE] == YEAR_UNSET && own.of[YEAR_FILE_GRACE] != YEAR_UNSET;
 
     write_day(writer, "ends", year.ends);
     value_write_key_string(writer, "ends_from", origin_of(own.of[YEAR_ENDS], year));
     value_write_key_string(writer, "fee", year.fee == FEE_UNSET ? NULL : fees[year.fee]);
     value_write_key_uint_if(writer, "grace_days", year.grace_days != YEAR_NO_GRACE,
                             (uint64_t)year.grace_days);
-    value_write_key_string(writer, "grace_from",
-                           in_file ? "file" : origin_of(own.of[YEAR_GRACE], year));
-    mp_write_key_bool(writer, "grace_in_file", in_file);
+    value_write_key_string(writer, "grace_from", origin_of(own.of[YEAR_GRACE], year));
     mp_write_key_bool(writer, "is_hq", node->self->is_hq);
 }
 

@@ -125,7 +125,6 @@ enum status control_config(struct request *request, struct mp_writer *writer)
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
     mp_write_key_uint(writer, "history_days", history_days(node));
     mp_write_key_text(writer, "hq_address", node->self->hq_address);
-    write_setting(writer, node, "lapse_after_days");
     mp_write_key_text(writer, "listen", node->self->listen);
     write_setting(writer, node, "log_format");
     write_setting(writer, node, "log_level");

@@ -63,7 +63,7 @@ static enum status checked(struct store_copy *copy, enum status status)
 
 /* --- beginning and end -------------------------------------------------------------------- */
 
-/* Earlier versions made the copy next to DIR/db. */
+/* Remove what an interrupted copy has left, inside DIR/db or next to it. */
 static enum status remove_copies(const char *dir)
 {
     const enum status beside = temporary_remove(dir);

@@ -421,23 +421,6 @@ int deferred_for_snapshot(struct store *store, MDB_txn *txn, bool may_share,
     return 0;
 }
 
-static int mark_format(const struct store *store, MDB_txn *txn, bool has_journal)
-{
-    MDB_val key = { strlen(META_FORMAT), (void *)(uintptr_t)META_FORMAT };
-    MDB_val value;
-    struct unpacker unpacker;
-    uint8_t bytes[8];
-    uint64_t format;
-    const int code = mdb_get(txn, store->tables[TABLE_META], &key, &value);
-
-    if (code != 0)
-        return code;
-    unpacker = unpacker_of(slice_of(value.mv_data, value.mv_size));
-    format = unpack_u64(&unpacker) & ~FORMAT_WITH_DEFERRED;
-    pack_u64(&(struct packer){ bytes }, has_journal ? format | FORMAT_WITH_DEFERRED : format);
-    return mdb_put(txn, store->tables[TABLE_META], &key, &(MDB_val){ sizeof bytes, bytes }, 0);
-}
-
 static int save(struct store *store, MDB_txn *txn)
 {
     const struct deferred *list = store->deferred.list;
@@ -456,7 +439,7 @@ static int save(struct store *store, MDB_txn *txn)
 
         code = mdb_put(txn, store->tables[TABLE_META], &key, &chunk, 0);
     }
-    return code != 0 ? code : mark_format(store, txn, true);
+    return code;
 }
 
 /* Commit if `code`, the result of the previous steps, is 0. Otherwise abort. */
@@ -505,7 +488,7 @@ static int shorten_journal(const struct store *store, MDB_txn *txn)
     while (code == 0 && (code = seek_chunk(cursor, &position, &chunk)) == 0 &&
            position < state->list->first + state->count)
         code = mdb_cursor_del(cursor, 0);
-    return code == MDB_NOTFOUND ? mark_format(store, txn, false) : code;
+    return code == MDB_NOTFOUND ? 0 : code;
 }
 
 static int merge_slice(struct store *store, MDB_txn *txn, size_t max)

@@ -19,10 +19,6 @@
 
 #include <lmdb.h>
 
-/* This bit is set in the stored format number while there is a journal. An older version then
- * refuses the store, instead of showing outdated rows. A clean stop merges everything. */
-#define FORMAT_WITH_DEFERRED (1ull << 33)
-
 /* The deferred writes that one transaction sees. Transactions may share a list. */
 struct deferred;
 

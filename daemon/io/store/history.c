@@ -89,19 +89,6 @@ static enum status append(struct store_txn *txn, uint64_t last, uint64_t time_s,
                         value);
 }
 
-/* An older version checks the format before it replays the redo log, so the new format must go
- * straight to the data file. */
-static enum status require_ranges(struct store_txn *txn)
-{
-    uint64_t format = 0;
-    const enum status status = meta_get_own(txn, META_FORMAT, &format);
-
-    if (status != OK || (format & FORMAT_WITH_RANGES) != 0)
-        return status;
-    txn->store->redo.checkpoint_asked = true;
-    return meta_put_own(txn, META_FORMAT, format | FORMAT_WITH_RANGES);
-}
-
 static bool is_filling_range(const struct store_txn *txn)
 {
     return txn->writing && txn->store->writer.range.count != 0;
@@ -115,9 +102,8 @@ enum status history_end_range(struct store_txn *txn)
 
     if (!is_filling_range(txn))
         return OK;
-    if ((status = require_ranges(txn)) == OK)
-        status = append(txn, range_number(range, range->count) - 1, range->time_s,
-                        range_encode(range, 0, range->count, buffer));
+    status = append(txn, range_number(range, range->count) - 1, range->time_s,
+                    range_encode(range, 0, range->count, buffer));
     if (status == OK) /* otherwise the commit fails too */
         range->count = 0;
     return status;

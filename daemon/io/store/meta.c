@@ -2,7 +2,7 @@
 /* meta.c - Store small named values, and allocate generations.
  *
  *   "boot" -> 7:            62 6f 6f 74                              00 00 00 00 00 00 00 07
- *   "store.format" -> 1:    73 74 6f 72 65 2e 66 6f 72 6d 61 74      00 00 00 00 00 00 00 01 */
+ *   "store.format" -> 2:    73 74 6f 72 65 2e 66 6f 72 6d 61 74      00 00 00 00 00 00 00 02 */
 #include "daemon/io/store/meta.h"
 
 #include "daemon/io/store/pack.h"
@@ -112,6 +112,25 @@ enum status meta_get_own(struct store_txn *txn, const char *name, uint64_t *out)
 enum status meta_put_own(struct store_txn *txn, const char *name, uint64_t value)
 {
     return put_uint(txn, slice_of_text(name), value);
+}
+
+enum status store_get_format(struct store_txn *txn, uint64_t *out_format)
+{
+    const enum status status = meta_get_own(txn, META_FORMAT, out_format);
+
+    if (status == OK)
+        *out_format &= ~FORMAT_FLAGS;
+    return status;
+}
+
+enum status store_raise_format(struct store_txn *txn)
+{
+    uint64_t old = 0;
+    const enum status status = meta_get_own(txn, META_FORMAT, &old);
+
+    return status == OK
+               ? meta_put_own(txn, META_FORMAT, STORE_FORMAT | (old & FORMAT_WITH_REDO))
+               : status;
 }
 
 enum status store_new_generation(struct store_txn *txn, uint32_t *out_generation)

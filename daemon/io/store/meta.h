@@ -10,6 +10,10 @@
 
 #define META_OWN "store." /* the prefix of every reserved key */
 #define META_FORMAT META_OWN "format"
+/* This bit is set in that value while the data file has a redo log, which META_REDO names. */
+#define FORMAT_WITH_REDO (1ull << 32)
+/* All bits that are not part of the number.  The other two occur only in format 1. */
+#define FORMAT_FLAGS (7ull << 32)
 /* the last generation allocated ("number" in the stored key) */
 #define META_GENERATION META_OWN "number"
 #define META_MARKER META_OWN "marker"      /* identifies the last run: marker.c */

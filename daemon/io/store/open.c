@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* open.c - Open a store, migrate it to the newest format, and close it. */
+/* open.c - Open a store of any format up to STORE_FORMAT, and close it. */
 #include "daemon/io/store/open.h"
 
 #include "daemon/io/file.h"
@@ -79,35 +79,11 @@ static enum status read_format(MDB_txn *txn, uint64_t *out_format)
     if (code != 0)
         return status_of_lmdb(code);
     unpacker = unpacker_of((struct slice){ value.mv_data, value.mv_size });
-    format =
-        unpack_u64(&unpacker) & ~(FORMAT_WITH_REDO | FORMAT_WITH_DEFERRED | FORMAT_WITH_RANGES);
+    format = unpack_u64(&unpacker) & ~FORMAT_FLAGS;
     if (!unpacked_all(&unpacker) || format == 0)
         return STORE_DAMAGED;
     *out_format = format;
     return OK;
-}
-
-/* migrations[n] converts format n to n + 1, within the transaction that opens the store. */
-typedef enum status store_migration(MDB_txn *txn);
-static store_migration *const migrations[STORE_FORMAT] = {
-    NULL, /* there was no format 0 */
-};
-
-static enum status migrate(struct store *store, MDB_txn *txn, uint64_t format)
-{
-    const uint64_t newest = STORE_FORMAT;
-    struct store_txn own = { store, txn, true, NULL };
-    enum status status;
-
-    for (uint64_t at = format; at < newest; at++) {
-        if (migrations[at] == NULL)
-            return STORE_DAMAGED;
-        if ((status = migrations[at](txn)) != OK)
-            return status;
-    }
-    if ((status = table_open_all(txn, 0, store->tables)) != OK || format == newest)
-        return status;
-    return meta_put_own(&own, META_FORMAT, newest);
 }
 
 static enum status open_format(struct store *store)
@@ -118,17 +94,9 @@ static enum status open_format(struct store *store)
 
     if (status != OK)
         return status;
-    status = read_format(txn, &format);
-    mdb_txn_abort(txn);
-    if (status != OK)
-        return status;
-    if (format > STORE_FORMAT)
-        return STORE_NEWER;
-    status = status_of_lmdb(
-        mdb_txn_begin(store->env, NULL, format < STORE_FORMAT ? 0 : MDB_RDONLY, &txn));
-    if (status != OK)
-        return status;
-    if ((status = migrate(store, txn, format)) != OK) {
+    if ((status = read_format(txn, &format)) == OK)
+        status = format > STORE_FORMAT ? STORE_NEWER : table_open_all(txn, 0, store->tables);
+    if (status != OK) {
         mdb_txn_abort(txn);
         return status;
     }

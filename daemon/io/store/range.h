@@ -9,10 +9,6 @@
 
 #include "daemon/io/store.h"
 
-/* This bit is set in the stored format number with the first range.  An older version then
- * refuses the store, instead of overlooking these members in an undo or an erasure. */
-#define FORMAT_WITH_RANGES (1ull << 34)
-
 #define RANGE_SIZE_MAX 994 /* with their keys and times, four ranges fill a page of 4 KiB */
 #define RANGE_MEMBERS_MAX 96
 

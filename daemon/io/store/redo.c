@@ -154,14 +154,14 @@ static int put_number(struct store *store, MDB_txn *txn, const char *name, uint6
                &(struct slice){ bytes, sizeof bytes });
 }
 
-static uint64_t ranges_bit(struct slice format)
+static uint64_t format_number(struct slice value)
 {
-    struct unpacker unpacker = unpacker_of(format);
+    struct unpacker unpacker = unpacker_of(value);
 
-    return unpack_u64(&unpacker) & FORMAT_WITH_RANGES;
+    return unpack_u64(&unpacker) & ~FORMAT_FLAGS;
 }
 
-/* Store the format number with these bits.  FORMAT_WITH_RANGES stays as it is. */
+/* Store the format number with these bits. */
 static int put_format(struct store *store, MDB_txn *txn, uint64_t bits)
 {
     MDB_val key = { strlen(META_FORMAT), (void *)(uintptr_t)META_FORMAT };
@@ -171,7 +171,7 @@ static int put_format(struct store *store, MDB_txn *txn, uint64_t bits)
     if (code != 0)
         return code == MDB_NOTFOUND ? MDB_CORRUPTED : code;
     return put_number(store, txn, META_FORMAT,
-                      STORE_FORMAT | bits | ranges_bit(slice_of(old.mv_data, old.mv_size)));
+                      format_number(slice_of(old.mv_data, old.mv_size)) | bits);
 }
 
 static int put_name(struct store *store, MDB_txn *txn, uint64_t round)
@@ -190,11 +190,12 @@ static int put_name(struct store *store, MDB_txn *txn, uint64_t round)
 
 bool redo_strip(struct slice key, struct slice *value)
 {
-    static const uint8_t format[8] = { [7] = STORE_FORMAT };
-    static const uint8_t ranges[8] = { [3] = FORMAT_WITH_RANGES >> 32, [7] = STORE_FORMAT };
+    static thread_local uint8_t format[8];
 
-    if (slice_equal(key, slice_of_text(META_FORMAT)))
-        *value = slice_of(ranges_bit(*value) != 0 ? ranges : format, sizeof format);
+    if (slice_is_text(key, META_FORMAT)) {
+        pack_u64(&(struct packer){ format }, format_number(*value));
+        *value = slice_of(format, sizeof format);
+    }
     return !slice_equal(key, slice_of_text(META_REDO)) &&
            !slice_begins(key, slice_of_text(META_DEFERRED));
 }
@@ -204,7 +205,7 @@ bool redo_is_stripped(struct slice key, struct slice value)
     struct unpacker unpacker = unpacker_of(value);
 
     if (slice_is_text(key, META_FORMAT))
-        return (unpack_u64(&unpacker) & (FORMAT_WITH_REDO | FORMAT_WITH_DEFERRED)) == 0;
+        return (unpack_u64(&unpacker) & FORMAT_WITH_REDO) == 0;
     return redo_strip(key, &value);
 }
 

@@ -14,10 +14,6 @@
 
 #include <lmdb.h>
 
-/* This bit is set in the stored format number while the data file has a log. A version without
- * log support then refuses to open the store, instead of losing acknowledged writes. */
-#define FORMAT_WITH_REDO (1ull << 32)
-
 enum redo_state {
     REDO_NONE,  /* the data file refers to no log */
     REDO_OPEN,  /* the log accepts records */

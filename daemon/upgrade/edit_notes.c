@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* earlier_edits.c - Sort the history by member, because an entry holds only the version before
- * its change.  The member's next entry, or else the member, has the version after it. */
-#include "daemon/members/earlier_edits.h"
+/* edit_notes.c - Make the notes of gate/edit_notes.h from the history.
+ *
+ * An entry holds only the version before its change, so the history is sorted by member.  The
+ * member's next entry, or else the member, has the version after it. */
 #include "daemon/gate/edit_notes.h"
 #include "daemon/members/authors.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
-#include "daemon/turn/boot.h"
-#include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "daemon/upgrade/steps.h"
 #include "proto/base/array.h"
 
 #include <stdlib.h>
@@ -152,14 +152,9 @@ static enum status drop_orphans(struct node *node)
     return status == NOT_FOUND ? OK : status;
 }
 
-static enum status catch_up(struct node *node)
+enum status upgrade_edit_notes(struct node *node)
 {
     const enum status status = drop_orphans(node);
 
     return status == OK ? read_history(node) : status;
-}
-
-enum status earlier_edits_load(struct node *node)
-{
-    return boot_catch_up(node, META_EDITS_BOOT, catch_up);
 }

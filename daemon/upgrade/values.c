@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* values.c - Give the small local values of earlier versions today's form. */
+#include "daemon/erasure/files.h"
+#include "daemon/io/clock.h"
+#include "daemon/records/restored.h"
+#include "daemon/records/today.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "daemon/upgrade/steps.h"
+#include "proto/base/date.h"
+
+#define META_LAST_BACKUP "last_backup" /* before 0.6.0: the first four elements of a record */
+#define VALUE_SIZE_MAX 2048
+
+/* Copy the last `count` elements of a stored array. */
+static enum status copy_elements(struct mp_writer *writer, struct mp_reader *reader,
+                                 size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        mp_write_raw(writer, mp_read_raw(reader, VALUE_SIZE_MAX));
+    return mp_reader_finish(reader) == OK ? OK : STORE_DAMAGED;
+}
+
+/* --- the last backup (recovery/last_backup.c) --------------------------------------------- */
+
+/* The earliest versions listed only the time and the name of each backup. */
+static enum status write_listed_backup(struct node *node, struct mp_writer *writer)
+{
+    char key[META_NAME_SIZE] = "";
+    struct made_backup listed;
+    uint64_t time_ms = 0;
+    enum status status;
+
+    while ((status = files_next_backup(&node->turn->txn, key, &listed)) == OK)
+        if (listed.path[0] == '/') /* not a download, which may be incomplete */
+            time_ms = listed.time_ms;
+    if (status != NOT_FOUND || time_ms == 0)
+        return status;
+    mp_write_uint(writer, time_ms / 1000);
+    mp_write_bin(writer, node->self->identity.sign.public_key, KEY_SIZE);
+    mp_write_uint(writer, 0);
+    mp_write_bool(writer, true);
+    return OK;
+}
+
+/* Return NOT_FOUND if there has been no backup. */
+static enum status write_backup_records(struct node *node, struct mp_writer *writer)
+{
+    struct store_txn *txn = &node->turn->txn;
+    struct mp_reader reader;
+    struct slice value;
+    enum status status = store_get_meta(txn, META_LAST_BACKUPS, &value);
+
+    if (status == OK)
+        mp_write_raw(writer, value);
+    if (status != NOT_FOUND)
+        return status;
+    mp_write_array(writer, 1);
+    mp_write_array(writer, 6);
+    if ((status = store_get_meta(txn, META_LAST_BACKUP, &value)) == OK) {
+        mp_reader_init(&reader, value);
+        mp_read_array_exact(&reader, 4);
+        status = copy_elements(writer, &reader, 4);
+    } else if (status == NOT_FOUND) {
+        status = write_listed_backup(node, writer);
+    }
+    mp_write_text(writer, "");
+    mp_write_uint(writer, PLACE_UNKNOWN);
+    return status;
+}
+
+/* Before version 1.5.0, every backup counted as attended. */
+enum status upgrade_backup_records(struct node *node)
+{
+    struct store_txn *txn = &node->turn->txn;
+    uint8_t bytes[VALUE_SIZE_MAX];
+    struct mp_writer writer;
+    struct slice attended;
+    enum status status = store_get_meta(txn, META_ATTENDED, &attended);
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    if (status == NOT_FOUND && (status = write_backup_records(node, &writer)) == OK &&
+        (status = writer.status) == OK &&
+        (status = store_put_meta(txn, META_LAST_BACKUPS, mp_writer_bytes(&writer))) == OK)
+        status = store_put_meta(txn, META_ATTENDED, mp_writer_bytes(&writer));
+    return status == OK || status == NOT_FOUND ? store_delete_meta(txn, META_LAST_BACKUP)
+                                               : status;
+}
+
+/* --- invitations (hq/invitation.c) -------------------------------------------------------- */
+
+/* Version 4 has 14 values and version 5 has 16, the first of which is the version. */
+static enum status convert_invitation(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
+                                      struct slice value)
+{
+    uint8_t bytes[VALUE_SIZE_MAX];
+    struct mp_writer writer;
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, value);
+    const size_t count = mp_read_array(&reader, 18);
+
+    if (count != 14 && count != 16)
+        return OK;
+    (void)mp_read_uint(&reader, 5);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_array(&writer, 18);
+    mp_write_uint(&writer, 6);
+    const enum status status = copy_elements(&writer, &reader, count - 1);
+
+    if (count == 14) {
+        mp_write_uint(&writer, 0);     /* created */
+        mp_write_bool(&writer, false); /* guessed */
+    }
+    mp_write_text(&writer, "");    /* region */
+    mp_write_bool(&writer, false); /* is_group */
+    return status == OK ? store_put_invite(txn, hash, mp_writer_bytes(&writer)) : status;
+}
+
+enum status upgrade_invitations(struct node *node)
+{
+    struct store_txn *txn = &node->turn->txn;
+    uint8_t hash[HASH_SIZE];
+    struct slice value;
+    enum status status = store_next_invite(txn, NULL, hash, &value);
+
+    while (status == OK && (status = convert_invitation(txn, hash, value)) == OK)
+        status = store_next_invite(txn, hash, hash, &value);
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* --- others ------------------------------------------------------------------------------- */
+
+/* The earliest versions stored no trusted time, but the date of their last daily work. */
+enum status upgrade_clock(struct node *node)
+{
+    struct store_txn *txn = &node->turn->txn;
+    uint64_t trusted_s = 0;
+    uint64_t day = 0;
+    enum status status;
+
+    if ((status = store_get_meta_uint(txn, META_CLOCK_TRUSTED, &trusted_s)) != OK ||
+        (status = store_get_meta_uint(txn, META_LAPSE_DAY, &day)) != OK)
+        return status;
+    if (trusted_s != 0 || day == 0 || day > DATE_MAX || !today_is_storable(day * DATE_SECONDS))
+        return OK;
+    return store_put_meta_uint(txn, META_CLOCK_TRUSTED, day * DATE_SECONDS);
+}
+
+/* Before version 1.5.0, the report lacked a time, and listed ids that an erasure must not leave
+ * behind.  Storing it again drops them. */
+enum status upgrade_recovery_report(struct node *node)
+{
+    struct restored report = restored_get(node);
+
+    if (report.time_s == 0)
+        return OK;
+    if (report.went_back_s == 0 && (report.missed || report.forgotten))
+        report.went_back_s = report.time_s;
+    return restored_put(node, report);
+}
+
+/* Note when the node has left the versions before 1.2.0, if it has ever run one. */
+enum status upgrade_time(struct node *node)
+{
+    struct store_txn *txn = &node->turn->txn;
+    uint64_t noted = 0;
+    uint64_t boot = 0;
+    enum status status;
+
+    if ((status = store_get_meta_uint(txn, META_UPGRADED, &noted)) != OK ||
+        (status = store_get_meta_uint(txn, META_BOOT, &boot)) != OK || noted != 0 || boot == 0)
+        return status;
+    return store_put_meta_uint(txn, META_UPGRADED, 1 + clock_wall_s());
+}
