@@ -3,7 +3,6 @@
 clock caused."""
 
 import json
-import os
 
 from dated import Dated
 from federation import HEARD, check, main, wait_until
