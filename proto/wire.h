@@ -68,6 +68,8 @@ struct wire_list {
 #define WIRE_ONE_PORT_MEANT 128u /* with WIRE_ONE_PORT: that is no fault */
 #define WIRE_UNPACKS 256u        /* the sender accepts compressed changes */
 #define WIRE_HINTS 512u          /* the sender sends hints and relies on them */
+/* A node refuses a peer that lacks one of these (R18.9). */
+#define WIRE_REQUIRED (WIRE_TRIES | WIRE_SUMMARIES | WIRE_LAYERS | WIRE_DAYS | WIRE_HINTS)
 /* The remaining bits state the sender's clock (R18.8). */
 #define WIRE_CLOCK_SHIFT 10
 #define WIRE_CLOCK_MAX (UINT32_MAX >> WIRE_CLOCK_SHIFT)

@@ -63,7 +63,7 @@ static struct slice beat_for(struct node *node, const struct link *link, uint32_
 
 static uint32_t capabilities_for(struct node *node, struct link *link)
 {
-    uint32_t capabilities = WIRE_TRIES | WIRE_SUMMARIES | WIRE_LAYERS | WIRE_DAYS | WIRE_HINTS;
+    uint32_t capabilities = WIRE_REQUIRED;
 
     capabilities |= ports_capabilities(link);
     if (link->vouched)
@@ -280,6 +280,40 @@ static bool read_hello(struct node *node, const struct link *link, struct slice 
     return true;
 }
 
+static const char *find_lacking(uint32_t capabilities)
+{
+    static const struct {
+        uint32_t bit;
+        const char *name;
+    } required[] = { { WIRE_LAYERS, "layers for linked members" },
+                     { WIRE_SUMMARIES, "summaries" },
+                     { WIRE_DAYS, "count dates" },
+                     { WIRE_HINTS, "hints" },
+                     { WIRE_TRIES, "reachability probes" } };
+
+    for (size_t i = 0; i < COUNT_OF(required); i++)
+        if (!(capabilities & required[i].bit))
+            return required[i].name;
+    return NULL;
+}
+
+/* R18.9: Greet the link, or refuse it. A refused peer repeats its hello for as long as it runs,
+ * so log only the first. */
+static bool admit(struct node *node, struct link *link, const struct wire_hello *hello)
+{
+    struct contact *contact = &node->links->contacts[link->peer];
+    const char *lacks = find_lacking(hello->capabilities);
+
+    if (lacks != NULL && contact->lacks == NULL)
+        log_event(LOG_WARNING,
+                  "event=peer_too_old peer=%s lacks=\"%s\" remedy=\"Upgrade %s to chapterd "
+                  "%s. No data is lost, and syncing then resumes by itself.\"",
+                  hello->code, lacks, hello->code, CHAPTERD_VERSION);
+    contact->software = hello->software;
+    links_note_hello(node, link, lacks);
+    return link->greeted;
+}
+
 static void take_entries(struct node *node, const struct link *link, struct wire_hello hello,
                          bool first)
 {
@@ -348,15 +382,15 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
         return false;
     node->turn->counters.hellos++;
     *out_first = !link->greeted;
+    if (!admit(node, link, &hello))
+        return false;
     brief = (hello.capabilities & WIRE_BRIEF) != 0;
-    link->greeted = true;
     link->summaries = (hello.capabilities & WIRE_SUMMARIES) != 0;
     node->links->contacts[link->peer].older = !link->summaries;
     link->unpacks = (hello.capabilities & WIRE_UNPACKS) != 0;
     link->layers = (hello.capabilities & WIRE_LAYERS) != 0;
     link->hints = (hello.capabilities & WIRE_HINTS) != 0;
     ports_on_hello(node, link, hello.capabilities);
-    node->links->contacts[link->peer].software = hello.software;
     node->links->contacts[link->peer].tries = (hello.capabilities & WIRE_TRIES) != 0;
     node->links->contacts[link->peer].knows_days = (hello.capabilities & WIRE_DAYS) != 0;
     node->links->contacts[link->peer].vouches = (hello.capabilities & WIRE_VOUCHES) != 0;

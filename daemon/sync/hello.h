@@ -24,7 +24,7 @@ int64_t hello_next_ms(const struct node *node);
 /* Send a full hello that asks for the peer's hello in reply. */
 void hello_send(struct node *node, struct link *link);
 void hello_on_vector(struct node *node, struct link *link, struct slice message);
-/* Process a hello. Return false if it is dropped. *out_first says whether it is the first on
+/* Process a hello. Return false if it is dropped or refused. *out_first says whether it is the first on
  * that link. */
 bool hello_take(struct node *node, struct link *link, struct slice message, bool *out_first);
 /* Return the software version that a chapter last stated, or 0 if it is unknown. Only HQ

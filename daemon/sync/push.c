@@ -101,6 +101,8 @@ void push_send(struct node *node, struct link *link, uint32_t index, struct slic
 {
     uint8_t hint[HINT_SIZE_MAX];
 
+    if (links_is_refused(node, link))
+        return;
     if (is_backed_up(node, link)) {
         link->push.owed[index] = true;
         link->push.left_out++;

@@ -2,6 +2,7 @@
 /* links.c - Track the links to other nodes, and which peers are up. */
 #include "daemon/turn/links.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
@@ -69,10 +70,36 @@ struct link *links_meet(struct node *node, const struct transport_message *messa
     if (link != NULL) {
         link->peer = peer;
         links_note_seen(node, link);
-        peer_change(node, peer, true);
+        if (!links_is_refused(node, link))
+            peer_change(node, peer, true);
     }
     links_peer_maybe_down(node, replaced, LINKS_HUNG_UP);
     return link;
+}
+
+void links_note_hello(struct node *node, struct link *link, const char *lacks)
+{
+    node->links->contacts[link->peer].lacks = lacks;
+    link->greeted = lacks == NULL;
+    if (link->greeted)
+        peer_change(node, link->peer, true);
+    else
+        links_peer_maybe_down(node, link->peer, LINKS_HUNG_UP);
+}
+
+bool links_is_refused(const struct node *node, const struct link *link)
+{
+    return !link->greeted && link->peer != NO_PEER &&
+           node->links->contacts[link->peer].lacks != NULL;
+}
+
+const char *links_peer_lacks(const struct node *node, uint32_t peer)
+{
+    bool can_tell = node->self->is_hq;
+
+    for (size_t i = 0; i < node->links->count && !can_tell; i++)
+        can_tell = node->links->list[i].peer == peer;
+    return can_tell ? node->links->contacts[peer].lacks : NULL;
 }
 
 const char *links_reason_name(enum links_reason reason)
@@ -89,7 +116,7 @@ void links_peer_maybe_down(struct node *node, uint32_t peer, enum links_reason r
     for (size_t i = 0; i < node->links->count; i++) {
         const struct link *link = &node->links->list[i];
 
-        if (link->peer == peer && (!link->dialled || link->up))
+        if (link->peer == peer && (!link->dialled || link->up) && !links_is_refused(node, link))
             return;
     }
     node->links->contacts[peer].reason = reason;
@@ -177,7 +204,7 @@ struct link *links_to_peer(struct node *node, uint32_t peer)
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
-        if (link->peer != peer)
+        if (link->peer != peer || links_is_refused(node, link))
             continue;
         if (link->dialled && link->up && !link->probe)
             return link;

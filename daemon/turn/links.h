@@ -103,6 +103,7 @@ struct contact {
     int64_t changed_ms;       /* when the peer last came up or went down */
     int64_t seen_ms;          /* when its last message arrived */
     uint32_t software;        /* the version in its latest hello */
+    const char *lacks;        /* a required capability that this hello lacks, or NULL */
     bool tries;               /* from that hello: it answers reachability probes */
     bool older;               /* from that hello: it exchanges no summaries */
     bool knows_days, vouches; /* from that hello: WIRE_DAYS, WIRE_VOUCHES */
@@ -130,6 +131,14 @@ void links_note_seen(struct node *node, struct link *link);
  * Return NULL if there is no slot. */
 struct link *links_meet(struct node *node, const struct transport_message *message,
                         uint32_t peer);
+/* Note a hello, which greets the link unless `lacks` names a required capability (R18.9). */
+void links_note_hello(struct node *node, struct link *link, const char *lacks);
+/* Check whether the link's peer lacks a required capability. Such a link carries only hellos,
+ * and does not make the peer up. */
+bool links_is_refused(const struct node *node, const struct link *link);
+/* Return the required capability that the peer lacks, or NULL. A chapter cannot tell once it
+ * has no link to that peer, which may never connect to it again. */
+const char *links_peer_lacks(const struct node *node, uint32_t peer);
 /* Return how long the link has been silent. On a link that is meant to pause for longer than
  * VECTOR_INTERVAL_MS, the additional pause does not count. */
 int64_t links_silent_ms(const struct node *node, const struct link *link);

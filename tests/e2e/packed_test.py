@@ -8,7 +8,7 @@ import os
 import msgpack
 
 from federation import MENDED, SLOW, Federation, check, main, wait_until
-from peer import CHANGES, HELLO, Peer, pack
+from peer import CHANGES, REQUIRED, Peer, pack
 
 MAGIC = bytes.fromhex("28b52ffd")
 UNPACKS = 256
@@ -27,7 +27,7 @@ def frame(data):
 
 
 def answer(peer, socket, capabilities):
-    socket.send(pack([HELLO, 1, capabilities, peer.federation, peer.code, True, []]))
+    socket.send(peer.hello(reply=True, capabilities=REQUIRED | capabilities))
     socket.send(peer.want(1, "hq"))
     while True:
         check(socket.poll(int(30000 * SLOW)), "no answer")

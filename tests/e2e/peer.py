@@ -12,9 +12,12 @@ import msgpack
 import zmq
 from zmq.utils import z85
 
-HELLO, EVENT, BEAT, VECTOR, WANT, CHANGES, CREDIT, EVIDENCE = range(1, 9)
+HELLO, EVENT, BEAT = 1, 2, 3
+WANT, CHANGES, CREDIT, EVIDENCE = range(5, 9)
 ENROL = 10
 EPOCH_REQUEST = 12
+REQUIRED_BITS = (1, 2, 3, 4, 9)  # of a hello's capabilities (R18.9)
+REQUIRED = sum(1 << bit for bit in REQUIRED_BITS)
 ENVELOPE_VERSION = 1
 BEAT_TAG = b"chapterd beat 1\0"
 HEAD_TAG = b"chapterd head 1\0"
@@ -93,8 +96,9 @@ class Peer:
 
     # --- messages -------------------------------------------------------------------------
 
-    def hello(self, entries=(), reply=False, software=0):
-        return pack([HELLO, 1, software << 32, self.federation, self.code, reply, list(entries)])
+    def hello(self, entries=(), reply=False, software=0, capabilities=REQUIRED):
+        return pack([HELLO, 1, software << 32 | capabilities, self.federation, self.code, reply,
+                     list(entries)])
 
     def want(self, request, origin, epoch=0, since=0, tiers=1, credit=16):
         return pack([WANT, request, origin, epoch, since, bytes(32), tiers, credit])

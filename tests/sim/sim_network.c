@@ -106,14 +106,15 @@ static int64_t draw_delay(int from, int to)
     return 1 + (int64_t)sim_link_random(from, to, 4);
 }
 
-/* Return a hello's stated clock and its bits about count dates, or 0 for any other message. */
+/* Return a hello's stated clock and its vouching and its required bits, or 0 for any other message. */
 static uint32_t time_claims_of(struct slice message)
 {
     struct wire_hello hello;
 
     if (wire_type_of(message) != WIRE_HELLO || wire_read_hello(message, &hello) != OK)
         return 0;
-    return hello.capabilities & (WIRE_DAYS | WIRE_VOUCHES | WIRE_CLOCK_MAX << WIRE_CLOCK_SHIFT);
+    return hello.capabilities &
+           (WIRE_REQUIRED | WIRE_VOUCHES | WIRE_CLOCK_MAX << WIRE_CLOCK_SHIFT);
 }
 
 /* No relay handles a node's request for its own tier hq.  A flipped bit could turn it into

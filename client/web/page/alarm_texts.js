@@ -31,6 +31,7 @@ const connection = {
 
 /* Somebody must act soon, or data or figures may be wrong. */
 const urgent = {
+    "peer-too-old": _("The software of {name} is too old to sync with this computer. No data is lost. Ask the administrator there to update it."),
     "cannot-restart": _("This installation would not start again. Do not switch this computer off, and tell your administrator now."),
     "limit-reached": _("You cannot add members, because the size limit set by headquarters has been reached. Ask headquarters to raise it."),
     "store-nearly-full": _("The database is nearly full. Your changes are still being saved. Ask your administrator to enlarge it."),

@@ -28,5 +28,6 @@ export const explanationTexts = new Map(Object.entries({
     "starting": ["info", _("This computer has just started and has not heard from {name} yet. Wait a minute or two.")],
     "surplus": ["warn", null, "surplus"],
     "suspended": ["warn", _("{name} is suspended. Its data is kept, but its changes are not accepted until headquarters resumes it."), "suspended"],
+    "too-old": ["warn", _("The software of {name} is too old to sync with this computer. No data is lost. Ask the administrator there to update it.")],
     "unreachable": ["warn", _("{name} is offline, so its figures may be out of date. Its changes will arrive when it is back. If this continues, ask them to check their computer.")],
 }));

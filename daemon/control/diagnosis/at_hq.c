@@ -4,6 +4,7 @@
 #include "daemon/control/diagnosis/fetch_report.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/diagnosis/too_old.h"
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
 #include "daemon/sync/delivery.h"
@@ -15,8 +16,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-/* HQ confirms a change with a hint as soon as it has stored it (R11.1). An HQ without hints
- * sends its version vector within a second. */
+/* HQ confirms a change with a hint as soon as it has stored it (R11.1). */
 #define LATE_MS 15000
 #define LATE_SLOW_MS 120000 /* on a slow connection, the confirmation may wait in a queue */
 /* A message that arrives sooner may have left HQ before the change came. */
@@ -86,6 +86,7 @@ static void say_why(const struct node *node, struct finding *out)
 {
     const int64_t now = turn_now(node);
     const struct fetch_report upload = fetch_report_to_hq(node);
+    struct finding old = { .cause = CAUSE_NONE };
     struct direct_path hq;
     char span[SPAN_SIZE];
 
@@ -93,6 +94,9 @@ static void say_why(const struct node *node, struct finding *out)
     if (hq.dialled != NULL && hq.dialled->denied) {
         finding_remedy(out, "at hq: chapterctl chapters show %s", node->self->code);
         (void)finding_is(out, CAUSE_REFUSED, " HQ refuses this node's key.");
+    } else if (too_old_find(node, "hq", &old)) {
+        finding_remedy(out, "%s", old.remedy);
+        (void)finding_is(out, old.cause, " HQ's software is too old to accept changes.");
     } else if (hq.lost_ms != 0 || !hq.met) {
         finding_remedy(out, "chapterctl explain hq");
         (void)finding_is(out, CAUSE_HQ_AWAY,

@@ -9,6 +9,7 @@
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/diagnosis/too_old.h"
 #include "daemon/core/freshness.h"
 #include "daemon/sync/fetch_progress.h"
 #include "daemon/trust/roster.h"
@@ -136,6 +137,11 @@ static bool by_damage(const struct subject *subject, struct finding *out)
 }
 
 /* --- connections -------------------------------------------------------------------------- */
+
+static bool by_age(const struct subject *subject, struct finding *out)
+{
+    return too_old_find(subject->node, subject->code, out);
+}
 
 static bool by_refusal(const struct subject *subject, struct finding *out)
 {
@@ -536,10 +542,10 @@ bool cause_is_silent(struct node *node, uint32_t index)
 enum status cause_find(struct node *node, uint32_t index, struct finding *out)
 {
     static finding_question *const questions[] = {
-        by_roster,  by_freeze,    by_new_epoch,  by_full_disk, by_quota,
-        by_damage,  by_refusal,   by_loneliness, by_fetch,     by_lag,
-        by_never,   by_slow_news, by_start,      by_silence,   by_delay,
-        by_hq_tier, by_absent_hq, by_clock,      by_one_port,  by_nothing
+        by_roster,    by_freeze,   by_new_epoch,  by_full_disk, by_quota,   by_damage,
+        by_age,       by_refusal,  by_loneliness, by_fetch,     by_lag,     by_never,
+        by_slow_news, by_start,    by_silence,    by_delay,     by_hq_tier, by_absent_hq,
+        by_clock,     by_one_port, by_nothing
     };
     struct subject subject;
     size_t i = 0;

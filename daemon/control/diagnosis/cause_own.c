@@ -6,6 +6,7 @@
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/diagnosis/too_old.h"
 #include "daemon/io/clock.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/reissue.h"
@@ -218,6 +219,19 @@ void cause_own_alone(const struct node *node, struct finding *out)
     }
 }
 
+/* A chapter needs HQ.  HQ needs no chapter, but must not blame the network if it is alone. */
+static bool by_old_peer(const struct subject *subject, struct finding *out)
+{
+    const struct node *node = subject->node;
+
+    if (!node->self->is_hq)
+        return too_old_find(node, "hq", out);
+    for (size_t i = 0; i < node->roster->count && !links_any_up(node); i++)
+        if (too_old_find(node, node->roster->list[i]->entry.code, out))
+            return true;
+    return false;
+}
+
 static bool by_own_loneliness(const struct subject *subject, struct finding *out)
 {
     if (links_any_up(subject->node) ||
@@ -404,9 +418,9 @@ static bool by_own_nothing(const struct subject *subject, struct finding *out)
 void cause_own_find(const struct subject *subject, struct finding *out)
 {
     static finding_question *const questions[] = {
-        by_lock_out,    by_own_freeze,  by_recovery,       by_own_place,
-        by_full_disk,   by_own_refusal, by_own_loneliness, by_delivery,
-        by_own_hq_away, by_own_clock,   by_own_surplus,    by_own_nothing
+        by_lock_out,    by_own_freeze,  by_recovery,       by_own_place, by_full_disk,
+        by_own_refusal, by_old_peer,    by_own_loneliness, by_delivery,  by_own_hq_away,
+        by_own_clock,   by_own_surplus, by_own_nothing
     };
     size_t i = 0;
 

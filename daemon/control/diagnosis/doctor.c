@@ -5,17 +5,18 @@
  * the feeds. */
 #include "chapterd/version.h"
 #include "daemon/control/commands.h"
-#include "daemon/control/diagnosis/applications.h"
 #include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/cause_own.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/diagnosis/too_old.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/io/place.h"
 #include "daemon/sync/reach_probe.h"
+#include "daemon/trust/roster.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/full.h"
@@ -415,8 +416,7 @@ static uint32_t find_newest(const struct node *node)
     return newest;
 }
 
-/* Suggest an upgrade.  All versions work together, but a newer one may have more commands and
- * fixes. */
+/* Suggest an upgrade, because a newer version may have more commands and fixes. */
 static void look_versions(struct diagnosis *diagnosis)
 {
     const struct node *node = diagnosis->node;
@@ -451,12 +451,16 @@ static void look_versions(struct diagnosis *diagnosis)
          "other nodes run version %s, but this node still runs %s", version, CHAPTERD_VERSION);
 }
 
-static void look_applicants(struct diagnosis *diagnosis)
+static void look_old_peers(struct diagnosis *diagnosis)
 {
-    struct finding finding = { .cause = CAUSE_NONE };
+    const struct node *node = diagnosis->node;
 
-    if (applications_find_older(diagnosis->node, &finding) != 0)
-        tell(diagnosis, "versions", finding.remedy, "%s", finding.text);
+    for (size_t i = 0; i < node->roster->count; i++) {
+        struct finding finding = { .cause = CAUSE_NONE };
+
+        if (too_old_find(node, node->roster->list[i]->entry.code, &finding))
+            tell(diagnosis, "versions", finding.remedy, "%s", finding.text);
+    }
 }
 
 enum status control_doctor(struct request *request, struct mp_writer *writer)
@@ -479,7 +483,7 @@ enum status control_doctor(struct request *request, struct mp_writer *writer)
     look_from_outside(&diagnosis);
     look_readers(&diagnosis);
     look_versions(&diagnosis);
-    look_applicants(&diagnosis);
+    look_old_peers(&diagnosis);
     look_backup(&diagnosis);
     look_members(&diagnosis);
     look_start(&diagnosis);
