@@ -18,8 +18,7 @@ enum wire_type {
     WIRE_HELLO = 1,
     WIRE_EVENT = 2,
     WIRE_BEAT = 3,
-    WIRE_VECTOR = 4,
-    WIRE_WANT = 5,
+    WIRE_WANT = 5, /* 4 is retired, and must not be used again */
     WIRE_CHANGES = 6,
     WIRE_CREDIT = 7,
     WIRE_EVIDENCE = 8,
@@ -60,7 +59,7 @@ struct wire_list {
  * version. */
 #define WIRE_ONE_PORT 1u         /* the sender cannot subscribe to the receiver */
 #define WIRE_TRIES 2u            /* the sender answers reachability probes (WIRE_TRIAL) */
-#define WIRE_SUMMARIES 4u        /* the sender exchanges summaries instead of vectors */
+#define WIRE_SUMMARIES 4u        /* the sender exchanges summaries */
 #define WIRE_LAYERS 8u           /* the sender keeps linked members in layers */
 #define WIRE_DAYS 16u            /* the sender supports count dates */
 #define WIRE_VOUCHES 32u         /* HQ sends heartbeats only while no count date is due */
@@ -106,11 +105,6 @@ struct wire_event {
 /* [3, beat envelope]: a heartbeat. */
 struct wire_beat {
     struct slice beat;
-};
-
-/* [4, hash]: the hash of the sender's version vector.  See wire_vector_hash(). */
-struct wire_vector {
-    uint8_t hash[HASH_SIZE];
 };
 
 /* [5, request, origin, epoch, since, hash, tiers, credit]
@@ -299,7 +293,6 @@ enum status wire_read_event(struct slice message, struct wire_event *out) MUST_C
 /* Read only tiers, since and head.  The rest is not checked, and out->changes is empty. */
 enum status wire_peek_event(struct slice message, struct wire_event *out) MUST_CHECK;
 enum status wire_read_beat(struct slice message, struct wire_beat *out) MUST_CHECK;
-enum status wire_read_vector(struct slice message, struct wire_vector *out) MUST_CHECK;
 enum status wire_read_want(struct slice message, struct wire_want *out) MUST_CHECK;
 enum status wire_read_changes(struct slice message, struct wire_changes *out) MUST_CHECK;
 enum status wire_read_credit(struct slice message, struct wire_credit *out) MUST_CHECK;
@@ -345,7 +338,6 @@ void wire_write_entry(struct mp_writer *writer, const struct wire_hello_entry *e
 void wire_write_event_begin(struct mp_writer *writer, unsigned tiers, uint64_t since,
                             struct slice head, size_t changes);
 void wire_write_beat(struct mp_writer *writer, struct slice beat);
-void wire_write_vector(struct mp_writer *writer, const uint8_t hash[HASH_SIZE]);
 void wire_write_want(struct mp_writer *writer, const struct wire_want *want);
 /* wire_write_changes_end() writes the head.  Pass SLICE_NONE except in the last chunk. */
 void wire_write_changes_begin(struct mp_writer *writer, const struct wire_changes *changes,

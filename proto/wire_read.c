@@ -193,16 +193,6 @@ enum status wire_read_event(struct slice message, struct wire_event *out)
     return finish(&reader, out, &event, sizeof event);
 }
 
-enum status wire_read_vector(struct slice message, struct wire_vector *out)
-{
-    struct mp_reader reader;
-    struct wire_vector vector;
-
-    begin(&reader, message, WIRE_VECTOR, 2);
-    mp_read_bin_exact(&reader, vector.hash, HASH_SIZE);
-    return finish(&reader, out, &vector, sizeof vector);
-}
-
 enum status wire_read_want(struct slice message, struct wire_want *out)
 {
     struct mp_reader reader;

@@ -60,12 +60,6 @@ void wire_write_beat(struct mp_writer *writer, struct slice beat)
     mp_write_bin(writer, beat.data, beat.size);
 }
 
-void wire_write_vector(struct mp_writer *writer, const uint8_t hash[HASH_SIZE])
-{
-    begin(writer, WIRE_VECTOR, 2);
-    mp_write_bin(writer, hash, HASH_SIZE);
-}
-
 void wire_write_want(struct mp_writer *writer, const struct wire_want *want)
 {
     begin(writer, WIRE_WANT, 8);

@@ -130,7 +130,7 @@ static void ask_hq(struct node *node)
 
     if (link == NULL || now < node->horizon->greet_at_ms)
         return;
-    node->horizon->greet_at_ms = now + (link->summaries ? BEAT_INTERVAL_MS : HELLO_RETRY_MS);
+    node->horizon->greet_at_ms = now + (link->greeted ? BEAT_INTERVAL_MS : HELLO_RETRY_MS);
     hello_send(node, link);
 }
 

@@ -51,7 +51,7 @@ static int64_t wanted_age_ms(struct node *node, uint32_t index)
 
 static bool may_poll(const struct node *node, const struct link *link)
 {
-    if (!quiet_link_polls(node, link) || link->probe)
+    if (!link->greeted || link->probe)
         return false;
     return links_is_to_hq(node, link) ? node->quiet->hears_hq && node->quiet->is_polled
                                       : node->quiet->hq_lost;

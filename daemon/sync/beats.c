@@ -26,7 +26,6 @@
 #define OWN_BEAT_SPACING_MS 1000
 /* A published heartbeat states no age, so only one as young as this is published. */
 #define PUBLISHED_AGE_MS_MAX 5000
-#define OLDER_PEER_AGE_MS_MAX 45000 /* an older chapter has no other way to get heartbeats */
 #define NEWS_AFTER_MS 250 /* lets feeds that become current together share a summary */
 #define EPOCH_SHIFT 32    /* the epoch's position in `boot` */
 #define STARTS_MAX (UINT64_C(1) << 31)
@@ -37,33 +36,22 @@
  * other. At HQ they subscribe to every origin, so HQ has to choose for them. */
 static void publish(struct node *node, const char *origin, struct slice message, bool to_all)
 {
-    if (node->self->is_hq)
-        links_publish_to_older(node, origin, message);
-    else
+    if (!node->self->is_hq)
         turn_publish(node, origin, message);
     for (size_t i = 0; i < node->links->count; i++) {
         const struct link *link = &node->links->list[i];
 
-        if (!(node->self->is_hq ? link->summaries : link->one_port))
+        if (!link->greeted || !(node->self->is_hq || link->one_port))
             continue;
-        if (to_all || !link->summaries || quiet_peer_needs_beats(link))
+        if (to_all || quiet_peer_needs_beats(link))
             turn_send(node, link->handle, message);
     }
-}
-
-static void send_to_older(struct node *node, struct slice message)
-{
-    for (size_t i = 0; i < node->links->count; i++)
-        if (quiet_subscriber_needs_push(node, &node->links->list[i]))
-            turn_send(node, node->links->list[i].handle, message);
 }
 
 /* Check whether this node's heartbeat goes over the link as a message of its own. */
 static bool needs_own_beat(const struct node *node, const struct link *link)
 {
-    if (!link->summaries) /* R15.9: A new peer may not have subscribed yet. */
-        return link->dialled ? link->greeted : link->beat_due;
-    if (quiet_is_round_link(node, link))
+    if (!link->greeted || quiet_is_round_link(node, link))
         return false;
     /* A peer that has not lost HQ subscribes to nothing, but passes the heartbeat on to HQ. */
     return link->dialled ? node->quiet->hq_lost || quiet_peer_needs_beats(link)
@@ -75,11 +63,8 @@ static void spread_own(struct node *node, struct slice envelope)
     struct mp_writer *writer = turn_writer(node);
 
     wire_write_beat(writer, envelope);
-    if (node->self->is_hq)
-        links_publish_to_older(node, node->self->code, mp_writer_bytes(writer));
-    else if (node->quiet->hears_hq && node->quiet->is_polled)
-        send_to_older(node, mp_writer_bytes(writer));
-    else
+    /* R15.14: While this chapter hears HQ, those that have lost HQ request its heartbeat. */
+    if (!node->self->is_hq && !(node->quiet->hears_hq && node->quiet->is_polled))
         publish(node, node->self->code, mp_writer_bytes(writer), false);
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
@@ -157,13 +142,13 @@ void beats_send_own(struct node *node)
     spread_own(node, slice_of(own->beat.bytes, own->beat.size));
 }
 
-/* R15.9: An older node needs every chapter's answer to a heartbeat that it has seen. */
+/* R15.9 */
 void beats_greet(struct node *node, struct link *link)
 {
     const int64_t soonest = node->beats->greeted_ms + OWN_BEAT_SPACING_MS;
 
     link->beat_due = true;
-    if (!link->summaries || BUG(HELLO_BEGINS_ROUND))
+    if (BUG(HELLO_BEGINS_ROUND))
         pending_work_beat(node, OWN_BEAT_SPACING_MS);
     else
         node->beats->greet_at_ms = soonest > turn_now(node) ? soonest : turn_now(node);
@@ -186,7 +171,7 @@ void beats_send_greeting(struct node *node)
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
-        if (!link->beat_due || !link->summaries)
+        if (!link->beat_due || !link->greeted)
             continue;
         link->beat_due = false;
         link->summary.due = true;
@@ -430,11 +415,9 @@ static void accept_beat(struct node *node, uint32_t peer, uint32_t index,
     const bool proves_head = !repeats && beats_is_ahead(feed);
 
     /* R15.3: Chapters that poll get the other heartbeats when they need them. */
-    if (node->self->is_hq || quiet_hq_is_older(node) || strcmp(beat->origin, "hq") == 0 ||
+    if (node->self->is_hq || strcmp(beat->origin, "hq") == 0 ||
         ((proves_head || was_fading) && age_ms < PUBLISHED_AGE_MS_MAX))
         publish(node, beat->origin, mp_writer_bytes(writer), proves_head);
-    else if (age_ms < OLDER_PEER_AGE_MS_MAX)
-        send_to_older(node, mp_writer_bytes(writer));
 }
 
 /* R15.2 */
@@ -473,7 +456,7 @@ void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
                 struct slice envelope)
 {
     const bool may_last = !node->self->is_hq && !node->quiet->hears_hq &&
-                          !quiet_hq_is_older(node) && strcmp(beat->origin, "hq") != 0;
+                          strcmp(beat->origin, "hq") != 0;
     const int64_t age_ms =
         may_last ? freshness_outage_window_ms(node->feeds->replica.feed_count) - BEAT_FRESH_MS
                  : 0;

@@ -9,22 +9,18 @@
 #include "daemon/sync/quiet.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <string.h>
 
-/* shorter than the silence that is reported */
-#define BEAT_OVERDUE_MS (BEAT_INTERVAL_MS + 2000)
-
 void broadcast_tree_note_beat(struct node *node, const struct link *link, uint32_t index,
                               int64_t first_ms)
 {
     if (links_is_to_hq(node, link) && index != node->feeds->own)
         node->broadcast_tree->of[index].until_ms =
-            first_ms + (link->summaries ? ROUND_OVERDUE_MS : BEAT_OVERDUE_MS);
+            first_ms + ROUND_OVERDUE_MS;
 }
 
 void broadcast_tree_note_summary(struct node *node, uint32_t index, bool answered)
@@ -69,7 +65,6 @@ static bool choose(struct node *node)
 {
     struct broadcast_tree *broadcast_tree = node->broadcast_tree;
     const int64_t now = turn_now(node);
-    const int64_t soonest = broadcast_tree->hello_sent_ms + HELLO_RETRY_MS;
     const bool hq = broadcast_tree_reaches_hq(node);
     /* After a start, do not subscribe to every origin only to cancel it a moment later. */
     const bool starting = !node->quiet->decided;
@@ -83,9 +78,6 @@ static bool choose(struct node *node)
             continue;
         changed = true;
         broadcast_tree->of[i].pruned = !broadcast_tree->of[i].pruned;
-        if (!broadcast_tree->of[i].pruned &&
-            (!hq || broadcast_tree->of[i].until_ms != 0)) /* not caused by a hint */
-            broadcast_tree->hello_at_ms = soonest > now ? soonest : now;
     }
     return changed;
 }
@@ -131,18 +123,12 @@ void broadcast_tree_turn(struct node *node)
         link->topics = topics_for(node, link);
         subscribe(node, link);
     }
-    if (node->broadcast_tree->hello_at_ms != 0 &&
-        turn_now(node) >= node->broadcast_tree->hello_at_ms) {
-        node->broadcast_tree->hello_at_ms = 0;
-        node->broadcast_tree->hello_sent_ms = turn_now(node);
-        node->pending_work->hellos_due = true; /* hints do not carry the newest heartbeats */
-    }
 }
 
 int64_t broadcast_tree_next_ms(const struct node *node)
 {
     const struct broadcast_tree *broadcast_tree = node->broadcast_tree;
-    int64_t due = broadcast_tree->hello_at_ms != 0 ? broadcast_tree->hello_at_ms : INT64_MAX;
+    int64_t due = INT64_MAX;
 
     for (size_t i = 0; i < broadcast_tree->feed_count; i++)
         if (broadcast_tree->of[i].pruned && node->quiet->decided &&

@@ -20,8 +20,6 @@ struct broadcast_tree {
         bool failed;      /* HQ missed an event, and the peers have not been told yet */
     } of[ORIGINS_MAX];    /* by feed */
     size_t feed_count;    /* the number of feeds that the subscriptions cover */
-    int64_t hello_at_ms;  /* when to ask the chapters what was missed; 0: no need */
-    int64_t hello_sent_ms;
 };
 
 /* Note that the feed's newest heartbeat arrived on the link, possibly as a duplicate. first_ms

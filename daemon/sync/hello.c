@@ -38,7 +38,7 @@
 enum hello_kind {
     HELLO_ASKS = 0,
     HELLO_REPLY = 1,
-    HELLO_BRIEF = 2 /* R10.9; ignored if the peer is known not to exchange summaries */
+    HELLO_BRIEF = 2 /* R10.9 */
 };
 
 static bool is_in_brief(const struct node *node, const struct link *link, const char *origin)
@@ -48,14 +48,12 @@ static bool is_in_brief(const struct node *node, const struct link *link, const 
 }
 
 /* R10.9: A peer always gets its own heartbeat, which would reveal that it was rolled back. */
-static struct slice beat_for(struct node *node, const struct link *link, uint32_t index,
-                             bool brief)
+static struct slice beat_for(struct node *node, const struct link *link, uint32_t index)
 {
     const struct node_feed *feed = node->feeds->list[index];
 
-    if ((!brief && !link->summaries) ||
-        (link->peer != NO_PEER &&
-         strcmp(feed->replica.feed.origin, node->feeds->peers[link->peer]->code) == 0))
+    if (link->peer != NO_PEER &&
+        strcmp(feed->replica.feed.origin, node->feeds->peers[link->peer]->code) == 0)
         return beats_newest(node, index);
     return quiet_peer_needs_push(node, link) || beats_is_ahead(feed) ? beats_recent(node, index)
                                                                      : SLICE_NONE;
@@ -78,7 +76,7 @@ static uint32_t capabilities_for(struct node *node, struct link *link)
 
 static void send_hello(struct node *node, struct link *link, unsigned kind)
 {
-    const bool brief = (kind & HELLO_BRIEF) && (link->summaries || !link->greeted);
+    const bool brief = (kind & HELLO_BRIEF) != 0;
     const struct vector *vector = vector_of(node);
     struct wire_hello hello = { .version = PROTOCOL_VERSION,
                                 .capabilities = capabilities_for(node, link),
@@ -99,7 +97,7 @@ static void send_hello(struct node *node, struct link *link, unsigned kind)
 
         if (brief && !is_in_brief(node, link, entry.origin))
             continue;
-        entry.beat = beat_for(node, link, vector->feeds[i], brief);
+        entry.beat = beat_for(node, link, vector->feeds[i]);
         wire_write_entry(writer, &entry);
     }
     turn_send(node, link->handle, mp_writer_bytes(writer));
@@ -107,7 +105,7 @@ static void send_hello(struct node *node, struct link *link, unsigned kind)
     if (brief)
         return;
     /* Summaries may be minutes apart, so look again in case this hello is lost. */
-    link->hello_due_ms = link->summaries ? turn_now(node) + BEAT_INTERVAL_MS : 0;
+    link->hello_due_ms = link->greeted ? turn_now(node) + BEAT_INTERVAL_MS : 0;
     link->hello_sent_ms = turn_now(node);
     link->summary.sent_ms = turn_now(node);
 }
@@ -131,7 +129,6 @@ void hello_on_link_up(struct node *node, const struct transport_message *message
     memset(link->trouble, 0, sizeof link->trouble);
     node->pending_work->dial_due = true;
     link->greeted = false;
-    link->summaries = false;
     pending_work_vector(node, VECTOR_INTERVAL_MS);
     hq_keys_greet(node, link);
     send_hello(node, link, HELLO_BRIEF);
@@ -147,7 +144,6 @@ void hello_on_link_down(struct node *node, const struct transport_message *messa
         link->since_ms = turn_now(node);
     link->up = false;
     link->greeted = false;
-    link->summaries = false;
     link->hello_due_ms = 0;
     link->denied = message->kind == TRANSPORT_DENIED;
     link->trouble[PORT_XPUB].kind = TROUBLE_NONE;
@@ -212,53 +208,6 @@ void hello_on_trouble(struct node *node, const struct transport_message *message
     }
     if (message->port == PORT_XPUB && link->up)
         send_hello(node, link, HELLO_BRIEF); /* say whether this node can subscribe */
-}
-
-/* --- version vectors, for peers that exchange no summaries -------------------------------- */
-
-/* Send it directly, because an older peer hangs up if that connection is silent for 15 s. */
-static void send_vector(struct node *node)
-{
-    struct mp_writer *writer = turn_writer(node);
-    bool needed = node->self->listen[0] != '\0'; /* also to expire incoming links */
-
-    wire_write_vector(writer, vector_of(node)->hash);
-    for (size_t i = 0; i < node->links->count; i++) {
-        const struct link *link = &node->links->list[i];
-
-        if (link->greeted && !link->summaries)
-            turn_send(node, link->handle, mp_writer_bytes(writer));
-        needed |= link->up && !link->summaries;
-    }
-    /* Retry unanswered hellos. Equal version vectors would never trigger another one. */
-    for (size_t i = 0; i < node->links->count; i++)
-        if (node->links->list[i].dialled && node->links->list[i].up &&
-            !node->links->list[i].greeted &&
-            turn_now(node) - node->links->list[i].since_ms >= HELLO_RETRY_MS)
-            send_hello(node, &node->links->list[i], HELLO_BRIEF);
-    node->pending_work->vector_at_ms = needed ? turn_now(node) + VECTOR_INTERVAL_MS : INT64_MAX;
-}
-
-void hello_on_vector(struct node *node, struct link *link, struct slice message)
-{
-    struct wire_vector vector;
-    const int64_t now = turn_now(node);
-
-    if (wire_read_vector(message, &vector) != OK) {
-        node->turn->counters.messages_malformed++;
-        return;
-    }
-    if (link->dialled && !link->greeted)
-        return; /* the answer to this node's hello is still to come */
-    memcpy(link->vector, vector.hash, HASH_SIZE);
-    if (vector_match(node, link)) {
-        link->hello_due_ms = 0;
-    } else if (link->hello_due_ms == 0 && !BUG(VECTOR_IGNORED)) {
-        link->hello_due_ms =
-            now + GAP_WAIT_MS + (int64_t)(node->feeds->replica.random_state % 200);
-        if (link->hello_due_ms < link->hello_sent_ms + HELLO_RETRY_MS)
-            link->hello_due_ms = link->hello_sent_ms + HELLO_RETRY_MS;
-    }
 }
 
 /* --- receiving hellos --------------------------------------------------------------------- */
@@ -385,8 +334,6 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     if (!admit(node, link, &hello))
         return false;
     brief = (hello.capabilities & WIRE_BRIEF) != 0;
-    link->summaries = (hello.capabilities & WIRE_SUMMARIES) != 0;
-    node->links->contacts[link->peer].older = !link->summaries;
     link->unpacks = (hello.capabilities & WIRE_UNPACKS) != 0;
     link->layers = (hello.capabilities & WIRE_LAYERS) != 0;
     link->hints = (hello.capabilities & WIRE_HINTS) != 0;
@@ -400,11 +347,9 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
      * because the first message may have been lost. */
     if (!*out_first || !link->dialled || !hello.reply)
         hq_keys_greet(node, link);
-    take_entries(node, link, hello, *out_first || (link->summaries && !link->summary.listed));
-    if (link->summaries)
-        summary_note_hello(node, link, &hello, *out_first);
-    /* An older peer has had only a brief hello on a link that this node dialled. */
-    if (!hello.reply || (*out_first && !link->summaries) || BUG(HELLO_ANSWERED_ALWAYS))
+    take_entries(node, link, hello, *out_first || !link->summary.listed);
+    summary_note_hello(node, link, &hello, *out_first);
+    if (!hello.reply || BUG(HELLO_ANSWERED_ALWAYS))
         send_hello(node, link, HELLO_REPLY | (brief ? HELLO_BRIEF : 0));
     if (!node->signing->hello_done)
         node->signing->hello_ms = turn_now(node);
@@ -467,13 +412,24 @@ static void send_beats(struct node *node)
         node->beats->greet_at_ms = now + DOUBT_AHEAD_MS;
 }
 
-/* R11.2: Hints do not carry heartbeats, so ask for those that HQ has failed to deliver. An HQ
- * that sends summaries delivers none, and its chapters ask each other by R15.13 instead. */
-static bool must_ask_for_beats(const struct node *node, const struct link *link)
+/* Repeat unanswered hellos, send the news in summaries, and drop silent links. */
+static void look_at_links(struct node *node)
 {
-    if (!node->pending_work->hellos_due || !link->up || link->topics != TOPICS_WITHOUT_PARENT)
-        return false;
-    return !link->summaries || quiet_hq_is_older(node);
+    const int64_t now = turn_now(node);
+    bool needed = node->self->listen[0] != '\0'; /* to expire incoming links */
+
+    for (size_t i = 0; i < node->links->count; i++) {
+        struct link *link = &node->links->list[i];
+
+        if (!link->up || link->greeted)
+            continue;
+        needed = true;
+        if (now - link->since_ms >= HELLO_RETRY_MS)
+            send_hello(node, link, HELLO_BRIEF);
+    }
+    node->pending_work->vector_at_ms = needed ? now + VECTOR_INTERVAL_MS : INT64_MAX;
+    summary_send_news(node);
+    links_expire(node, now);
 }
 
 void hello_turn(struct node *node)
@@ -487,23 +443,17 @@ void hello_turn(struct node *node)
     if (today_take_ask(node))
         compare_clocks(node);
     send_beats(node);
-    if (now >= node->pending_work->vector_at_ms) {
-        send_vector(node);
-        summary_send_news(node);
-        links_expire(node, now);
-    }
+    if (now >= node->pending_work->vector_at_ms)
+        look_at_links(node);
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
-        if (must_ask_for_beats(node, link))
-            hello_send(node, link);
         if (link->hello_due_ms == 0 || now < link->hello_due_ms)
             continue;
         link->hello_due_ms = 0;
-        if (link->summaries ? summary_needs_hello(node, link) : !vector_match(node, link))
+        if (!link->greeted || summary_needs_hello(node, link))
             hello_send(node, link);
     }
-    node->pending_work->hellos_due = false;
 }
 
 int64_t hello_next_ms(const struct node *node)

@@ -3,9 +3,9 @@
  *
  * A hello message carries a version vector, which is the node's newest position in each
  * chapter's changes. Nodes exchange brief hellos when they connect. After that they send
- * summaries (summary.h), or only a hash of the version vector to older nodes. They exchange
- * full hellos if the hashes differ (anti-entropy). node.c and messages.c pass in connection
- * changes and messages, and hello_turn() runs the timers, including the one for heartbeats. */
+ * summaries (summary.h), and exchange full hellos if the hashes in those differ (anti-entropy).
+ * node.c and messages.c pass in connection changes and messages, and hello_turn() runs the
+ * timers, including the one for heartbeats. */
 #ifndef CHAPTERD_SYNC_HELLO_H
 #define CHAPTERD_SYNC_HELLO_H
 
@@ -23,7 +23,6 @@ void hello_turn(struct node *node);
 int64_t hello_next_ms(const struct node *node);
 /* Send a full hello that asks for the peer's hello in reply. */
 void hello_send(struct node *node, struct link *link);
-void hello_on_vector(struct node *node, struct link *link, struct slice message);
 /* Process a hello. Return false if it is dropped or refused. *out_first says whether it is the first on
  * that link. */
 bool hello_take(struct node *node, struct link *link, struct slice message, bool *out_first);

@@ -16,8 +16,8 @@
  * short cut then costs the other chapters nothing. */
 #define LINK_WAIT_MS 500
 #define ROUND_WAIT_MS 5000
-/* On a slow line, the heartbeats from older neighbors would crowd out HQ itself. So wait
- * as long as they would take: per feed, two rounds of a heartbeat on each of four links. */
+/* On a slow line, the heartbeats from the neighbors could crowd out HQ itself. So wait
+ * as long as they may take: per feed, two rounds of a heartbeat on each of four links. */
 #define SLOW_LINE_BYTES_PER_S 8000
 #define LOSS_BYTES_PER_FEED 2000
 #define SLOW_WAIT_MS_MAX 60000
@@ -35,40 +35,17 @@
 
 bool quiet_is_round_link(const struct node *node, const struct link *link)
 {
-    return link->summaries && (node->self->is_hq || links_is_to_hq(node, link));
+    return link->greeted && (node->self->is_hq || links_is_to_hq(node, link));
 }
 
 bool quiet_peer_needs_beats(const struct link *link)
 {
-    return link->summaries && (link->summary.peer_flags & WIRE_NEEDS_BEATS);
-}
-
-bool quiet_link_polls(const struct node *node, const struct link *link)
-{
-    return link->summaries && (link->summary.peer_flags & WIRE_POLLS) &&
-           !quiet_hq_is_older(node);
+    return link->greeted && (link->summary.peer_flags & WIRE_NEEDS_BEATS);
 }
 
 bool quiet_peer_needs_push(const struct node *node, const struct link *link)
 {
-    return quiet_peer_needs_beats(link) && (node->self->is_hq || !quiet_link_polls(node, link));
-}
-
-/* An older chapter subscribes to HQ's topic here if HQ does not reach it. */
-bool quiet_subscriber_needs_push(const struct node *node, const struct link *link)
-{
-    if (link->dialled || !link->greeted)
-        return false;
-    if (link->summaries)
-        return quiet_peer_needs_push(node, link);
-    return link->one_port || transport_has_subscriber(node->turn->transport, "hq");
-}
-
-bool quiet_hq_is_older(const struct node *node)
-{
-    const uint32_t hq = feeds_find_peer(node, "hq");
-
-    return hq != NO_PEER && node->links->contacts[hq].older;
+    return node->self->is_hq && quiet_peer_needs_beats(link);
 }
 
 /* Each connection would cost the other chapter a handshake. */
@@ -83,7 +60,7 @@ static bool hq_may_answer(const struct node *node)
         const struct link *link = &node->links->list[i];
         const enum trouble trouble = link->trouble[PORT_ROUTER].kind;
 
-        if (links_is_to_hq(node, link) && !link->denied && !quiet_hq_is_older(node) &&
+        if (links_is_to_hq(node, link) && !link->denied &&
             (trouble == TROUBLE_NONE || trouble == TROUBLE_SILENT || trouble == TROUBLE_MUTE))
             return true;
     }
@@ -143,8 +120,7 @@ int64_t quiet_next_beat_ms(const struct node *node)
     const int64_t phase_ms = node->quiet->phase_ms;
     const int64_t now = turn_now(node);
 
-    if (!node->quiet->hq_lost || quiet_hq_is_older(node) ||
-        freshness_hq_heard(&node->feeds->hq_beats, now))
+    if (!node->quiet->hq_lost || freshness_hq_heard(&node->feeds->hq_beats, now))
         return now + BEAT_INTERVAL_MS + (node->self->is_hq ? 0 : WAIT_FOR_HQ_MS);
     return phase_ms > now ? phase_ms : now + interval_ms - (now - phase_ms) % interval_ms;
 }
@@ -174,22 +150,20 @@ static void follow_hq(struct node *node)
     const int64_t now = turn_now(node);
     const bool was_lost = quiet->hq_lost;
 
-    quiet->hears_hq = hq != NULL && hq->summaries && now < quiet->heard_until_ms;
+    quiet->hears_hq = hq != NULL && now < quiet->heard_until_ms;
     if (quiet->hears_hq || !links_any_up(node) || BUG(NEVER_LOSES_HQ))
         quiet->missed_ms = 0;
     else if (quiet->missed_ms == 0)
         quiet->missed_ms = now;
-    quiet->hq_lost = (hq != NULL && !hq->summaries) ||
-                     (quiet->missed_ms != 0 && (was_lost || now >= lost_at_ms(node)));
+    quiet->hq_lost = quiet->missed_ms != 0 && (was_lost || now >= lost_at_ms(node));
     if (!quiet->hears_hq && slow_wait_ms(node) != 0)
         quiet->decided = false; /* subscribing to every origin takes seconds on such a line */
     quiet->decided |= quiet->hq_lost;
-    if (quiet->hq_lost && !was_lost && !quiet_hq_is_older(node))
+    if (quiet->hq_lost && !was_lost)
         plan_first_beat(node);
     if (was_lost && !quiet->hq_lost)
         pending_work_beat(node, BEAT_INTERVAL_MS + WAIT_FOR_HQ_MS);
-    freshness_note_outage(&node->feeds->hq_beats,
-                          quiet->missed_ms != 0 && !quiet_hq_is_older(node),
+    freshness_note_outage(&node->feeds->hq_beats, quiet->missed_ms != 0,
                           node->feeds->replica.feed_count, now);
 }
 
@@ -200,12 +174,9 @@ static void expect(struct node *node, struct link *link)
 
     if (quiet_is_round_link(node, link)) {
         interval_ms = BEAT_INTERVAL_MS;
-    } else if (quiet_link_polls(node, link) ||
-               (link->summaries && !node->quiet->hq_lost && !quiet_peer_needs_beats(link))) {
+    } else if (link->greeted) {
         interval_ms = QUIET_INTERVAL_MS;
         silence_ms = node->quiet->hq_lost && !link->probe ? CHAPTER_SILENCE_MS : 0;
-    } else if (link->summaries) {
-        silence_ms = CHAPTER_SILENCE_MS;
     }
     if (interval_ms < link->interval_ms)
         link->patience_ms = turn_now(node);
@@ -217,25 +188,18 @@ static void expect(struct node *node, struct link *link)
 
 void quiet_turn(struct node *node)
 {
-    const struct link *hq = links_to_hq(node);
-
     if (node->self->is_hq)
         return;
     follow_hq(node);
     if (turn_now(node) >= dials_all_ms(node))
         node->quiet->dials_all = node->pending_work->dial_due = true;
-    node->quiet->needs_beats = node->quiet->hq_lost;
     node->quiet->is_polled = false;
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
-        node->quiet->needs_beats |= quiet_subscriber_needs_push(node, link);
-        node->quiet->is_polled |=
-            !link->dialled && quiet_peer_needs_beats(link) && quiet_link_polls(node, link);
+        node->quiet->is_polled |= !link->dialled && quiet_peer_needs_beats(link);
         expect(node, link);
     }
-    if (node->quiet->is_polled && hq != NULL && !quiet_link_polls(node, hq))
-        node->quiet->needs_beats = true;
 }
 
 int64_t quiet_next_ms(const struct node *node)

@@ -3,7 +3,7 @@
  *
  * A chapter that hears headquarters (HQ) needs nothing from the other chapters but hints. Once
  * it has lost HQ, it needs their signed heartbeats, and says so in its summaries (R15.13).
- * It requests them (beat_poll.h), whereas older nodes must be sent them.
+ * It requests them from its neighbors (beat_poll.h).
  * node_turn() calls quiet_turn() before the timers that depend on the result. */
 #ifndef CHAPTERD_SYNC_QUIET_H
 #define CHAPTERD_SYNC_QUIET_H
@@ -16,9 +16,8 @@
 
 struct quiet {
     bool hears_hq;          /* HQ's summaries arrive, with its heartbeats */
-    bool hq_lost;           /* they have failed to, or HQ sends none */
+    bool hq_lost;           /* they have failed to */
     bool decided;           /* HQ has confirmed feeds or is lost; reset on a slow line */
-    bool needs_beats;       /* HQ must send every heartbeat, without being asked */
     bool is_polled;         /* a chapter that dials this one requests heartbeats */
     bool dials_all;         /* a chapter that keeps restarting has begun to dial the others */
     int64_t heard_until_ms; /* when HQ's next round is overdue */
@@ -28,20 +27,13 @@ struct quiet {
     int64_t polls_since_ms; /* beat_poll.c: 0 while this chapter requests nothing */
 };
 
-/* Check whether the link carries rounds, which means that it is to or from HQ and that both
- * ends send summaries. */
+/* Check whether the link carries rounds, which means that it is greeted and to or from HQ. */
 bool quiet_is_round_link(const struct node *node, const struct link *link);
 bool quiet_peer_needs_beats(const struct link *link);
-/* Check whether both ends of the link can request heartbeats (R15.14). */
-bool quiet_link_polls(const struct node *node, const struct link *link);
-/* Check whether the peer needs heartbeats and will not request them. */
+/* Check whether this node is HQ and the peer needs every heartbeat (R15.13). */
 bool quiet_peer_needs_push(const struct node *node, const struct link *link);
-/* Check the same of a chapter that dials this one, which may be too old to say so. */
-bool quiet_subscriber_needs_push(const struct node *node, const struct link *link);
 /* Return when the heartbeat after the one that is sent now is due. */
 int64_t quiet_next_beat_ms(const struct node *node);
-/* Check whether HQ's latest hello said that it sends no summaries. */
-bool quiet_hq_is_older(const struct node *node);
 /* Check whether this chapter dials only HQ for now, because it keeps restarting. */
 bool quiet_dials_only_hq(const struct node *node);
 /* Note that a summary brought a heartbeat which HQ sent no earlier than at_ms. */

@@ -249,9 +249,8 @@ static void walk_begin(struct node *node, const struct link *link, uint32_t inde
     if (want->since != 0 && leads_on(node, want, mine) &&
         (want->since >= mine->horizon || resumes(want)))
         walk->since = want->since;
-    /* An older requester cannot take steps, and a recovering origin needs one whole state. */
+    /* A recovering origin needs one whole state. */
     walk->is_plain_delta = walk->since != 0 && want->epoch == mine->epoch && !resumes(want) &&
-                           link->summaries &&
                            strcmp(node->feeds->peers[link->peer]->code, want->origin) != 0;
     /* A proxy may hide a slow link from this node, but not from the requester (R12.16). */
     walk->asked_as_fast = want->credit >= WANT_CREDIT_MAX / 2;

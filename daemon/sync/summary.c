@@ -110,13 +110,10 @@ static bool is_fetching(const struct node *node)
            fetch_progress_hq_goes_first(node);
 }
 
-static unsigned flags_for(const struct node *node, const struct link *link)
+static unsigned own_flags(const struct node *node)
 {
-    const bool needs_beats =
-        quiet_is_round_link(node, link) ? node->quiet->needs_beats : node->quiet->hq_lost;
-
-    return (is_fetching(node) ? WIRE_FETCHING : 0) | (needs_beats ? WIRE_NEEDS_BEATS : 0) |
-           (quiet_hq_is_older(node) ? 0 : WIRE_POLLS);
+    return (is_fetching(node) ? WIRE_FETCHING : 0) |
+           (node->quiet->hq_lost ? WIRE_NEEDS_BEATS : 0) | WIRE_POLLS;
 }
 
 /* Get an entry of this node's vector. Return false if the peer has no need of it. */
@@ -144,7 +141,7 @@ static void send_summary(struct node *node, struct link *link, struct wire_summa
     struct mp_writer *writer;
     size_t count = 0;
 
-    summary.flags = link->summary.sent_flags = flags_for(node, link);
+    summary.flags = link->summary.sent_flags = own_flags(node);
     if (links_is_to_hq(node, link))
         summary.flags |= list_reports_flags(node);
     if (quiet_is_round_link(node, link))
@@ -186,9 +183,9 @@ void summary_send_news(struct node *node)
         struct link *link = &node->links->list[i];
 
         link->summary.due |= to_all || vector->changed_ms >= link->summary.sent_ms ||
-                             flags_for(node, link) != link->summary.sent_flags;
+                             own_flags(node) != link->summary.sent_flags;
         /* A peer that misses both an event and this summary has no reason to answer. */
-        if (link->summaries && link->hello_due_ms == 0 &&
+        if (link->greeted && link->hello_due_ms == 0 &&
             memcmp(link->vector, vector->hash, HASH_SIZE) != 0)
             link->hello_due_ms = turn_now(node) + VECTOR_INTERVAL_MS;
     }
@@ -197,7 +194,7 @@ void summary_send_news(struct node *node)
 /* While there are rounds, the heartbeat's timer makes their summaries due instead. */
 static int64_t periodic_ms(const struct node *node, const struct link *link)
 {
-    if (!link->summaries || (quiet_is_round_link(node, link) && !node->quiet->hq_lost))
+    if (!link->greeted || (quiet_is_round_link(node, link) && !node->quiet->hq_lost))
         return INT64_MAX;
     return link->summary.sent_ms + link->interval_ms;
 }
@@ -211,13 +208,13 @@ void summary_turn(struct node *node)
 
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
-        const unsigned changed = flags_for(node, link) ^ link->summary.sent_flags;
+        const unsigned changed = own_flags(node) ^ link->summary.sent_flags;
 
-        if (!link->summaries)
+        if (!link->greeted)
             continue;
         if (changed & WIRE_FETCHING)
             pending_work_vector(node, VECTOR_AFTER_CHANGE_MS);
-        if (!link->summary.due && !(changed & (WIRE_NEEDS_BEATS | WIRE_POLLS)) &&
+        if (!link->summary.due && !(changed & WIRE_NEEDS_BEATS) &&
             now < periodic_ms(node, link))
             continue;
         if (!listed)
@@ -363,16 +360,12 @@ void summary_on_message(struct node *node, struct link *link, struct slice messa
         node->turn->counters.messages_malformed++;
         return;
     }
-    /* This node had dropped the link as silent, or the two disagree about summaries. */
-    if (link->greeted ? !link->summaries : !link->dialled) {
-        memset(link->vector, 0, HASH_SIZE); /* equal vectors would call the hello off */
+    if (!link->greeted && !link->dialled) /* this node had dropped the link as silent */
         link->hello_due_ms = later(turn_now(node), link->hello_sent_ms + HELLO_RETRY_MS);
-    }
-    if (!link->summaries ||
+    if (!link->greeted ||
         (summary.entries.count > ENTRIES_FREE && !peer_limits_allow_hello(node, link->peer)))
         return;
-    link->summary.peer_flags =
-        (unsigned)(summary.flags & (WIRE_FETCHING | WIRE_NEEDS_BEATS | WIRE_POLLS));
+    link->summary.peer_flags = (unsigned)(summary.flags & (WIRE_FETCHING | WIRE_NEEDS_BEATS));
     if (quiet_peer_needs_beats(link) && !had_beats) {
         link->summary.due = true;
         link->summary.share_beats = quiet_peer_needs_push(node, link);

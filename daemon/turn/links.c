@@ -10,7 +10,7 @@
 
 /* An incoming link is dropped when two messages in a row are overdue by this much. */
 #define OVERDUE_MS 15000
-#define PINGS_BYTES_MAX 1024 /* between two checks, from an older peer */
+#define PINGS_BYTES_MAX 1024 /* of a peer's pings between two checks */
 
 struct link *links_find(struct node *node, transport_link handle)
 {
@@ -134,7 +134,7 @@ void links_drop(struct node *node, struct link *link, enum links_reason reason)
 
 static int64_t interval_of(const struct link *link)
 {
-    return link->summaries ? link->interval_ms : VECTOR_INTERVAL_MS;
+    return link->greeted ? link->interval_ms : VECTOR_INTERVAL_MS;
 }
 
 static int64_t silent_since(const struct link *link)
@@ -250,23 +250,6 @@ void links_publish(struct node *node, const char *topic, struct slice message)
     turn_publish(node, topic, message);
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].one_port)
-            turn_send(node, node->links->list[i].handle, message);
-}
-
-/* A topic cannot tell the two kinds of subscriber apart. If there are both, send directly. */
-void links_publish_to_older(struct node *node, const char *topic, struct slice message)
-{
-    bool mixed = false;
-
-    for (size_t i = 0; i < node->links->count && !mixed; i++)
-        mixed = !node->links->list[i].dialled && node->links->list[i].summaries;
-    if (!mixed) {
-        links_publish(node, topic, message);
-        return;
-    }
-    for (size_t i = 0; i < node->links->count; i++)
-        if (!node->links->list[i].dialled && node->links->list[i].greeted &&
-            !node->links->list[i].summaries)
             turn_send(node, node->links->list[i].handle, message);
 }
 

@@ -38,7 +38,7 @@ struct link_push {
     bool is_stream; /* the hints began because of that rate, and not the backlog */
 };
 
-/* The state of a link whose two ends exchange summaries (R10.8). */
+/* The state of the summaries on a greeted link (R10.8). */
 struct link_summary {
     bool due;         /* send a summary in this turn */
     bool with_beat;   /* that summary carries this node's newest heartbeat */
@@ -60,7 +60,7 @@ struct link {
     bool dialled;
     bool up;       /* for a dialled link: the handshake is complete */
     bool denied;   /* the peer rejected this node's key */
-    bool greeted;  /* a hello has arrived */
+    bool greeted;  /* a hello has been accepted */
     bool beat_due; /* HQ: a hello has arrived since HQ's last heartbeat */
     uint8_t key[KEY_SIZE];
     uint32_t peer;        /* index into replica.peers; NO_PEER until known */
@@ -79,7 +79,6 @@ struct link {
     bool unpacks;        /* the peer's hello says that it accepts compressed changes */
     bool layers;         /* the peer keeps linked members in layers */
     bool hints;          /* both ends send hints */
-    bool summaries;      /* both ends send summaries */
     struct link_summary summary;
     int64_t interval_ms; /* the longest pause between the peer's messages */
     int64_t patience_ms; /* silence counts from this time at the earliest */
@@ -105,7 +104,6 @@ struct contact {
     uint32_t software;        /* the version in its latest hello */
     const char *lacks;        /* a required capability that this hello lacks, or NULL */
     bool tries;               /* from that hello: it answers reachability probes */
-    bool older;               /* from that hello: it exchanges no summaries */
     bool knows_days, vouches; /* from that hello: WIRE_DAYS, WIRE_VOUCHES */
 };
 
@@ -150,8 +148,6 @@ void links_drop(struct node *node, struct link *link, enum links_reason reason);
 void links_drop_incoming(struct node *node, uint32_t peer);
 /* Publish a message to all subscribers, and send it directly to peers that cannot subscribe. */
 void links_publish(struct node *node, const char *topic, struct slice message);
-/* Like links_publish(), for the peers that exchange no summaries. */
-void links_publish_to_older(struct node *node, const char *topic, struct slice message);
 /* Check whether links_publish() would reach any peer. */
 bool links_have_subscriber(const struct node *node, const char *topic);
 /* Publish a message, and also send it over every link that is up or has had a hello. */

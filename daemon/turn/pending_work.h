@@ -24,7 +24,6 @@ struct pending_work {
     bool freshness_changed; /* HQ: a feed became current, so do not wait for the next round */
     int64_t hints_at_ms;    /* 0: none are due */
     bool hint[ORIGINS_MAX]; /* by feed: it has advanced since the last hint */
-    bool hellos_due;        /* send hellos on the links that subscribe to only some origins */
     int64_t vector_at_ms;
     bool vector_known;         /* the cached hash of the version vector is valid */
     bool calendar_changed;     /* a tally or a count date was written to HQ's feed */

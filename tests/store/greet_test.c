@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* greet_test.c - Test what follows from a hello: HQ sends its heartbeat on the link, because
- * the peer may not have subscribed yet, and a node that has just started may sign. */
+/* greet_test.c - Test what follows from a hello: HQ sends its heartbeat on the link, and
+ * a node that has just started may sign. */
 #include "daemon/messages.h"
 #include "daemon/sync/beats.h"
 #include "daemon/trust/signing.h"
@@ -12,7 +12,7 @@ static void hello_with(struct hq *hq, const struct enrolled_peer *peer, bool rep
 {
     struct transport_message message = { .kind = TRANSPORT_PEER, .link = NODE_LINK };
     struct wire_hello hello = { .version = PROTOCOL_VERSION,
-                                .capabilities = WIRE_HINTS,
+                                .capabilities = WIRE_REQUIRED,
                                 .reply = reply };
     uint8_t bytes[256];
     struct mp_writer writer;
@@ -41,12 +41,16 @@ static size_t beats_sent(uint64_t *out_counter)
 
     for (size_t i = 0; i < fake.out_count; i++) {
         const struct slice bytes = slice_of(fake.outbox[i].bytes, fake.outbox[i].size);
-        struct wire_beat wire;
+        struct wire_summary summary;
+        struct wire_beat wire = { SLICE_NONE };
         struct beat beat;
 
-        if (wire_type_of(bytes) != WIRE_BEAT)
+        if (wire_type_of(bytes) == WIRE_BEAT)
+            assert_ok(wire_read_beat(bytes, &wire));
+        if (wire_read_summary(bytes, &summary) == OK)
+            wire.beat = summary.beat;
+        if (wire.beat.size == 0)
             continue;
-        assert_ok(wire_read_beat(bytes, &wire));
         assert_ok(beat_read(wire.beat, &beat));
         *out_counter = beat.counter;
         count++;
@@ -75,10 +79,10 @@ static void test_a_new_link_gets_the_beat(void **state)
     hello(hq, &fr, false);
     assert_int_equal(beats_after(hq, 1000, &counter), 1);
     assert_true(counter > before && counter == hq->node->beats->counter);
-    /* those that follow it hears by its subscription; a hello that answers asks for none */
+    /* A hello that answers asks for none, so the next one is the round's. */
     hello(hq, &fr, true);
-    assert_int_equal(beats_after(hq, BEAT_INTERVAL_MS, &counter), 0);
-    assert_true(hq->node->beats->counter > counter);
+    assert_int_equal(beats_after(hq, 1000, &counter), 0);
+    assert_int_equal(beats_after(hq, BEAT_INTERVAL_MS, &counter), 1);
 }
 
 /* Neither of two daemons with one key subscribes to what the other says. */
@@ -96,15 +100,17 @@ static void test_a_beat_goes_to_the_other_links_of_its_origin(void **state)
     memcpy(beat.federation, hq->node->self->federation, HASH_SIZE);
     memcpy(message.key, fr.curve_key, KEY_SIZE);
     hello(hq, &fr, true);
-    for (unsigned other = 0; other <= 1; other++) {
-        beat.counter = 100 + other;
+    (void)beats_after(hq, 1000, &counter); /* HQ's own */
+    /* The first names a head that HQ lacks, so it goes to all.  The last takes another link. */
+    for (unsigned i = 0; i < 3; i++) {
+        beat.counter = 100 + i;
         beat_sign(&beat, &fr.key, &envelope);
         mp_writer_init(&writer, bytes, sizeof bytes);
         wire_write_beat(&writer, slice_of(envelope.bytes, envelope.size));
         message.data = mp_writer_bytes(&writer);
-        message.link = NODE_LINK + other;
+        message.link = NODE_LINK + (i == 2);
         messages_on_peer(hq->node, &message);
-        assert_int_equal(beats_after(hq, 0, &counter), other);
+        assert_int_equal(beats_after(hq, 0, &counter), i != 1);
     }
     assert_int_equal(counter, beat.counter);
 }

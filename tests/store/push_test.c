@@ -17,7 +17,7 @@ static void connect_peer(struct hq *hq)
     uint8_t bytes[64];
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    wire_write_vector(&writer, hq->node->self->federation);
+    wire_write_credit(&writer, &(struct wire_credit){ 1, 1 }); /* any message makes a link */
     hello.data = mp_writer_bytes(&writer);
     memcpy(hello.key, peer.curve_key, KEY_SIZE);
     messages_on_peer(hq->node, &hello);

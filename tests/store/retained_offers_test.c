@@ -9,7 +9,6 @@
 #include "daemon/turn/self.h"
 #include "tests/store/peer_fixture.h"
 
-/* Its link, over which it says that it stands where HQ stands. */
 static struct link *link_of_peer(struct hq *hq, const struct enrolled_peer *offerer)
 {
     struct transport_message hello = { .kind = TRANSPORT_PEER, .link = NODE_LINK };
@@ -17,7 +16,7 @@ static struct link *link_of_peer(struct hq *hq, const struct enrolled_peer *offe
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    wire_write_vector(&writer, hq->node->self->federation);
+    wire_write_credit(&writer, &(struct wire_credit){ 1, 1 }); /* any message makes a link */
     hello.data = mp_writer_bytes(&writer);
     memcpy(hello.key, offerer->curve_key, KEY_SIZE);
     messages_on_peer(hq->node, &hello);

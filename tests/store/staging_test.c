@@ -42,7 +42,7 @@ static struct sender sender_new(struct hq *hq)
     assert_ok(write_roster(hq->node, &entry));
     turns(hq, 1);
     mp_writer_init(&writer, bytes, sizeof bytes);
-    wire_write_vector(&writer, hq->node->self->federation);
+    wire_write_credit(&writer, &(struct wire_credit){ 1, 1 }); /* any message makes a link */
     hello.data = mp_writer_bytes(&writer);
     memcpy(hello.key, entry.curve_key, KEY_SIZE);
     messages_on_peer(hq->node, &hello);

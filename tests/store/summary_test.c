@@ -43,8 +43,7 @@ static void deliver(struct hq *hq, const char *peer, size_t changed, int64_t del
 {
     struct link link = { .peer = feeds_make_peer(hq->node, peer),
                          .dialled = true,
-                         .greeted = true,
-                         .summaries = true };
+                         .greeted = true };
     struct wire_summary summary = { .stamp_ms =
                                         (uint64_t)(STAMP_BASE_MS + clock_boot_ms() - delay_ms),
                                     .group_count = 1,

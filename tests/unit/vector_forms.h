@@ -257,19 +257,6 @@ static inline void make_beats(struct vector *vector)
     end_bytes(vector, &writer);
 }
 
-static inline void make_vector_message(struct vector *vector)
-{
-    struct wire_hello_entry entries[2];
-    struct mp_writer writer;
-    uint8_t hash[HASH_SIZE];
-
-    sample_entries(sample_get(), entries);
-    wire_vector_hash(entries, 2, hash);
-    begin_bytes(vector, &writer);
-    wire_write_vector(&writer, hash);
-    end_bytes(vector, &writer);
-}
-
 static inline void make_summary(struct vector *vector)
 {
     static const uint8_t first_feed = 1;

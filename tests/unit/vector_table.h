@@ -121,13 +121,6 @@ FORM("beats", "wire", "# 28, beats: carries beat.hex, which is 12 s old.", make_
      check_message,
      LABELS("message", "type: beats", "heartbeats", "heartbeat", "age", ">beat", BEAT_LABELS))
 
-FORM("vector", "wire",
-     "# 4, vector: the hash of the vector that hello.hex gives in full.\n"
-     "# BLAKE2b-256(\"chapterd vec 1\" and 2 NULs || for each origin: code (16 bytes) || epoch "
-     "(8)\n"
-     "# || seq (8) || head hash (32)).",
-     make_vector_message, check_message, LABELS("message", "type: vector", "hash"))
-
 FORM("want", "wire",
      "# 5, want: HQ stands at fr's head 3 in both tiers and asks for what came since.",
      make_want, check_message,
@@ -239,8 +232,9 @@ FORM("awaited", "wire",
      make_awaited, check_message, LABELS("message", "type: awaited", "name", "seq"))
 
 FORM("summary", "wire",
-     "# 23, summary, from HQ: its heartbeat and the hash of vector.hex.  The feed of fr has\n"
-     "# changed since the last summary, and was current 30 s ago.",
+     "# 23, summary, from HQ: its heartbeat, and the hash of the version vector that\n"
+     "# hello.hex gives in full.  The feed of fr has changed since the last summary, and\n"
+     "# was current 30 s ago.",
      make_summary, check_message,
      LABELS("message", "type: summary", "flags", "stamp", ">beat", BEAT_LABELS, "hash",
             "entries", "entry", "origin", "epoch", "seq", "head hash", "hq_epoch", "hq_seq",

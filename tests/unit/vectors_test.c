@@ -451,7 +451,7 @@ static void test_every_type_has_one(void **state)
         free(vector);
     }
     for (int type = WIRE_HELLO; type <= WIRE_TYPE_LAST; type++)
-        assert_true(seen[type]);
+        assert_true(seen[type] == (type != 4)); /* which is retired */
 }
 
 static void test_corpus(void **state)

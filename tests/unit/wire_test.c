@@ -10,11 +10,11 @@
 #define VECTORS_DIRECTORY CHAPTERD_SOURCE_DIR "/proto/vectors"
 
 static const char *const names[] = {
-    "hello",    "event-federation", "event-both", "beat-message",  "vector",
-    "want",     "want-snapshot",    "credit",     "changes-first", "changes-last",
-    "evidence", "evidence-single",  "refusal",    "enrol",         "enrolled",
-    "offer",    "epoch-request",    "settled",    "epoch-reply",   "cleared",
-    "key",      "address",          "summary",
+    "hello",           "event-federation", "event-both",    "beat-message", "want",
+    "want-snapshot",   "credit",           "changes-first", "changes-last", "evidence",
+    "evidence-single", "refusal",          "enrol",         "enrolled",     "offer",
+    "epoch-request",   "settled",          "epoch-reply",   "cleared",      "key",
+    "address",         "summary",
 };
 #define NAME_COUNT (sizeof names / sizeof names[0])
 
@@ -200,7 +200,6 @@ static void test_changes(void **state)
 static void test_small_messages(void **state)
 {
     struct wire_beat beat;
-    struct wire_vector vector;
     struct wire_credit credit;
     struct wire_evidence evidence;
     struct wire_refusal refusal;
@@ -211,8 +210,6 @@ static void test_small_messages(void **state)
     (void)state;
     assert_int_equal(wire_read_beat(message_of("beat-message"), &beat), OK);
     assert_int_equal(beat_read(beat.beat, &inner), OK);
-    assert_int_equal(wire_read_vector(message_of("vector"), &vector), OK);
-    assert_false(sodium_is_zero(vector.hash, HASH_SIZE));
     assert_int_equal(wire_read_credit(message_of("credit"), &credit), OK);
     assert_int_equal(credit.request, 7);
     assert_int_equal(credit.chunks, 1);
@@ -469,15 +466,11 @@ static void test_type(void **state)
 static void test_wrong_type(void **state)
 {
     struct wire_credit credit = { 1, 2 };
-    struct wire_vector vector;
 
     (void)state;
-    memset(&vector, 0x55, sizeof vector);
     assert_int_equal(wire_read_credit(message_of("refusal"), &credit), INVALID);
     assert_int_equal(credit.request, 1);
     assert_int_equal(credit.chunks, 2);
-    assert_int_equal(wire_read_vector(message_of("beat-message"), &vector), INVALID);
-    assert_int_equal(vector.hash[31], 0x55);
 }
 
 static void test_a_request_for_beats_has_one_limit_per_bit(void **state)
