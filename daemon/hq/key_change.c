@@ -7,7 +7,6 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/keys.h"
 #include "daemon/sync/dial.h"
-#include "daemon/sync/hello.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_connection.h"
 #include "daemon/trust/hq_keys.h"
@@ -31,7 +30,6 @@
 #define TELL_MS 20000 /* how long the former key serves chapters that are slow to answer */
 #define REPEAT_MS 4000
 #define POLL_MS 100
-#define FIRST_VERSION_WITH_LINE 0x000600 /* 0.6.0 */
 
 /* --- beginning ---------------------------------------------------------------------------- */
 
@@ -168,18 +166,12 @@ void key_change_note_chapter(struct node *node, const char *code)
                                                    node->hq_connection->stated.serial));
 }
 
-enum key_change_standing key_change_standing_of(struct node *node,
-                                                const struct roster_entry *entry)
+bool key_change_is_awaited(struct node *node, const struct roster_entry *entry)
 {
     char name[META_NAME_SIZE];
 
-    if (!is_replaced(node) || entry->state == CHAPTER_REVOKED ||
-        strcmp(entry->code, "hq") == 0 || has_connected(node, entry->code, name))
-        return KEY_CHANGE_FOLLOWED;
-    const uint32_t version = hello_version_of(node, entry->code);
-
-    return version != 0 && version < FIRST_VERSION_WITH_LINE ? KEY_CHANGE_TOO_OLD
-                                                             : KEY_CHANGE_NOT_FOLLOWED;
+    return is_replaced(node) && entry->state != CHAPTER_REVOKED &&
+           strcmp(entry->code, "hq") != 0 && !has_connected(node, entry->code, name);
 }
 
 void key_change_line(const struct node *node, char out_text[KEY_LINE_SIZE_MAX])

@@ -20,14 +20,8 @@ void key_change_turn(struct node *node);
 int64_t key_change_next_ms(const struct node *node);
 /* Note that the chapter has used the connection key that HQ has now. */
 void key_change_note_chapter(struct node *node, const char *code);
-
-enum key_change_standing {
-    KEY_CHANGE_FOLLOWED, /* also if there is nothing to follow */
-    KEY_CHANGE_NOT_FOLLOWED,
-    KEY_CHANGE_TOO_OLD /* it has not followed, and its version cannot read the key line */
-};
-enum key_change_standing key_change_standing_of(struct node *node,
-                                                const struct roster_entry *entry);
+/* Check whether HQ has replaced its keys, and the chapter has yet to follow. */
+bool key_change_is_awaited(struct node *node, const struct roster_entry *entry);
 /* Format the line with which a chapter follows. It is "" unless HQ's keys were replaced. */
 void key_change_line(const struct node *node, char out_text[KEY_LINE_SIZE_MAX]);
 

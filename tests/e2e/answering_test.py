@@ -7,7 +7,6 @@ from api import equal
 from applying import sign_up
 from federation import MENDED, Federation, check, main, wait_until
 from operator_test import answer
-from peer import Peer
 
 COMMAND = ("members", "applications")
 
@@ -95,10 +94,6 @@ def test_answers():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr", listen=False)
         f.join("lu", listen=False, start=False)
-        with Peer(f, "lu") as older:
-            older.dial("hq").send(older.hello(software=0x000400))
-            until(lambda: hq.json("chapters", "show", "lu")["version"], "HQ knows the version")
-        check(not told(hq, "applicants-need-upgrade"), "nobody has applied yet")
         fr.add(name="Own", email="own@example.org")
         fr.add(name="Walk", status="pending", joined="2020-02-02")
         sign_up(hq, "Ann", "fr lu")
@@ -109,9 +104,6 @@ def test_answers():
                                       ("Ann", "lu", "not-received")], "HQ lists who waits")
         equal([row[0] for row in waiting(fr)], ["Ann", "Bob", "Walk"])
         until(lambda: "lu is offline" in hq.ctl(*COMMAND)[2], "HQ names the offline chapter")
-        for command in (COMMAND, ["status"], ["doctor"]):
-            said = " ".join("".join(hq.ctl(*command, check=False)[1:]).split())
-            check("0.5.0 to get their applicants: lu" in said, said)
         check_answers_and_undo(hq, fr)
         check_review_and_erasure(hq, fr)
         hq.ctl("chapters", "dissolve", "lu", "--into", "fr", check=False)

@@ -146,10 +146,10 @@ def test_hq_uses_its_own_count_by_class():
         members = fill(fr, 3)
         f.agree()
         fr.stop()
-        f.join("lu", start=False)  # HQ does not know its version
-        has(hq.ctl("days", "declare", DAY, "--paid-up")[1], "lu: not known to run chapterd 0.4.0")
+        f.join("lu", start=False)
+        hq.ctl("days", "declare", DAY, "--paid-up")
         day = hq.json("days", "show", DAY)
-        equal(day["without_classes"], ["lu"])
+        equal(day["without_classes"], [])
         equal(day["former_rates"][0]["rates"], day["rates"])
         hq.stop()
         fr.start().ctl("members", "edit", members[0], "member_class=student")

@@ -206,13 +206,8 @@ void day_note_no_vote(const struct options *options, const json_t *day)
 
 void day_note_without_classes(const struct options *options, const json_t *day)
 {
-    note_list(
-        options, "", json_object_get(day, "without_classes"),
-        json_is_null(json_object_get(day, "opened"))
-            ? ": not known to run chapterd 0.4.0 or later. An older chapter shows no dues "
-              "and a quorum that is too high. Unless it upgrades before the date, all its "
-              "active members are billed by kind and are on its voter roll."
-            : ": no figures by class were signed, so all active members count by kind, "
+    note_list(options, "", json_object_get(day, "without_classes"),
+              ": no figures by class were signed, so all active members count by kind, "
               "whatever their class and end date");
 }
 

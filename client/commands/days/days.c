@@ -240,15 +240,11 @@ static enum exit_code ask(struct session *session, const char *command, json_t *
     if (code != EXIT_OK)
         return code;
     day_fetch_labels(session, day);
-    if (strcmp(command, "days.declare") == 0 && json_flag(day, "large_rates"))
-        report_warning(options,
-                       "a chapter with an older chapterd cannot show rates this large. It "
-                       "counts as usual, and shows its dues after an upgrade.");
     if (options->form == OUTPUT_JSON)
         print_json(stdout, day);
     else
         code = print_day(options, day, detail);
-    if (options->form == OUTPUT_JSON ? detail == SUMMARY : json_text(day, "opened")[0] == '\0')
+    if (options->form == OUTPUT_JSON && detail == SUMMARY)
         day_note_without_classes(options, day);
     if (json_flag(args, "dry_run") && options->form == OUTPUT_TEXT) {
         print_line("%sNothing was changed.",

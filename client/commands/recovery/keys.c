@@ -36,8 +36,6 @@ static void print_followers(const json_t *keys)
     if (json_array_size(codes) == 0)
         print_line("Every chapter has followed HQ's new keys.");
     print_codes("These chapters have not followed HQ's new keys:", codes);
-    print_codes("These need chapterd 0.6.0 or later to read the line below:",
-                json_object_get(keys, "too_old"));
     print_line("This command gives a chapter the keys. It is one line and holds no secret:");
     printf("\n  chapterctl hq %s\n", json_text(keys, "line"));
 }

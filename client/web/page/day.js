@@ -3,7 +3,7 @@
 import { sumOf } from "./chapters.js";
 import { drawClasses } from "./day_classes.js";
 import { closeDay, editDay, editPayment, withdrawDay } from "./day_dialogs.js";
-import { drawNotes, note, noteClosedTwice, notesOfRates, notesOfVoters, noteWithoutClasses } from "./day_notes.js";
+import { drawNotes, noteClosedTwice, notesOfRates, notesOfVoters } from "./day_notes.js";
 import { drawReview } from "./day_review.js";
 import { countColumns, describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
 import { dialogButton } from "./dialog_button.js";
@@ -142,9 +142,7 @@ async function drawSummary(day, page, nameOf, redraw) {
                                 _("Every chapter will count its active members at 00:00 UTC on this date."))),
            day.opened && figures(...votersOf(day), [_("Members in the federation"), day.members])),
         drawNotes(noteClosedTwice(day), day.for === "election" && notesOfVoters(day),
-                  !day.opened && noteWithoutClasses(day.without_classes, nameOf, false), await notesOfRates(day),
-                  page.isHq && day.large_rates && note(_("A chapter with an older version of chapterd cannot"
-                    + " show rates this large. It is counted as usual, and sees its dues after an upgrade.")))];
+                  await notesOfRates(day))];
 }
 
 /* Only headquarters can count the federation's voters with each person once. */

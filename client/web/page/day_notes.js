@@ -49,12 +49,9 @@ export const noteShare = ({ share, home_labels: labels }) => share !== labels &&
     _("Members with this home chapter: {share} in the records of headquarters, {labels} in the chapter's own list."
       + " The dues follow headquarters."), { share: number(share), labels: number(labels) });
 
-export const noteWithoutClasses = (codes, nameOf, counted = true) => noteChapters(counted
-    ? _("{names}: no figures by class were signed, so all active members count by type, whatever their class"
-      + " and paid-until date.")
-    : _("{names}: the software may be too old for these terms. Such a chapter sees no dues and a quorum that is"
-      + " too high. Unless it upgrades before the date, all its active members are billed by type and can vote."),
-                                                                                  codes, nameOf);
+export const noteWithoutClasses = (codes, nameOf) => noteChapters(
+    _("{names}: no figures by class were signed, so all active members count by type, whatever their class"
+      + " and paid-until date."), codes, nameOf);
 
 export const notesOfVoters = ({ no_vote: classes, paid_up: paidUp }) => [
     classes?.length > 0 && note(_("Classes without a vote: {names}."), { names: classes.map(className).join(", ") }),

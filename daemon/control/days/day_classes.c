@@ -3,14 +3,8 @@
 #include "daemon/control/days/day_classes.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
-#include "daemon/sync/hello.h"
-#include "daemon/trust/roster.h"
-#include "daemon/turn/self.h"
-#include "daemon/turn/state.h"
 
 #include <string.h>
-
-#define FIRST_VERSION_WITH_CLASSES 0x000400 /* 0.4.0 (R18.6) */
 
 static bool needs_breakdown(const struct day_terms *terms)
 {
@@ -171,32 +165,14 @@ void day_classes_write_voters(struct mp_writer *writer, const uint32_t *voters,
     day_classes_write_kinds(writer, "voters_expired", expired.known ? counts : NULL);
 }
 
-/* Before the count, only HQ can tell, by the version that each chapter last stated. */
-static void list_older(struct node *node, struct listing *codes)
-{
-    for (size_t i = 0; i < node->roster->count && node->self->is_hq; i++) {
-        const struct roster_entry *entry = &node->roster->list[i]->entry;
-
-        if (entry->state != CHAPTER_REVOKED && !entry->is_group &&
-            strcmp(entry->code, "hq") != 0 &&
-            hello_version_of(node, entry->code) < FIRST_VERSION_WITH_CLASSES)
-            mp_write_text(listing_add(codes), entry->code);
-    }
-}
-
-void day_classes_write_without(struct mp_writer *writer, struct node *node,
-                               const struct ledger_day *held, const struct day_classes *all)
+void day_classes_write_without(struct mp_writer *writer, const struct day *day,
+                               const struct day_classes *all)
 {
     CLEANUP(listing_done) struct listing codes = { 0 };
-    const struct day *day = &held->day;
 
     listing_init(&codes);
-    if (needs_breakdown(&day->result.terms)) {
-        if (!held->opened && !day->closed)
-            list_older(node, &codes);
-        for (size_t i = 0; i < day->result.count; i++)
-            if (all->without[i])
-                mp_write_text(listing_add(&codes), day->tallies[i].code);
-    }
+    for (size_t i = 0; i < day->result.count; i++)
+        if (all->without[i] && needs_breakdown(&day->result.terms))
+            mp_write_text(listing_add(&codes), day->tallies[i].code);
     listing_write(writer, "without_classes", &codes);
 }

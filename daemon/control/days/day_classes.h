@@ -38,7 +38,7 @@ void day_classes_write_kinds(struct mp_writer *writer, const char *key, const ui
 void day_classes_write_voters(struct mp_writer *writer, const uint32_t *voters,
                               const struct day_terms *terms, const struct breakdown *breakdown);
 /* Write the key "without_classes", with the chapters to which the terms cannot be applied. */
-void day_classes_write_without(struct mp_writer *writer, struct node *node,
-                               const struct ledger_day *held, const struct day_classes *all);
+void day_classes_write_without(struct mp_writer *writer, const struct day *day,
+                               const struct day_classes *all);
 
 #endif

@@ -18,17 +18,15 @@
 
 #include <sodium.h>
 
-/* Write the codes of the chapters that have at least that standing. */
-static void write_chapters(struct node *node, const char *key, enum key_change_standing least,
-                           struct mp_writer *writer)
+static void write_not_followed(struct node *node, struct mp_writer *writer)
 {
     const char *codes[ORIGINS_MAX];
     size_t count = 0;
 
     for (size_t i = 0; i < node->roster->count; i++)
-        if (key_change_standing_of(node, &node->roster->list[i]->entry) >= least)
+        if (key_change_is_awaited(node, &node->roster->list[i]->entry))
             codes[count++] = node->roster->list[i]->entry.code;
-    mp_write_text(writer, key);
+    mp_write_text(writer, "not_followed");
     mp_write_array(writer, count);
     for (size_t i = 0; i < count; i++)
         mp_write_text(writer, codes[i]);
@@ -59,9 +57,10 @@ static enum status answer_keys(struct request *request, struct mp_writer *writer
     value_write_key_text(writer, "line", slice_of_text(line));
     value_write_key_hex(writer, "next_key", signing->has_next ? signing->next.public_key : NULL,
                         KEY_SIZE);
-    write_chapters(node, "not_followed", KEY_CHANGE_NOT_FOLLOWED, writer);
+    write_not_followed(node, writer);
     value_write_key_hex(writer, "sign_key", node->self->identity.sign.public_key, KEY_SIZE);
-    write_chapters(node, "too_old", KEY_CHANGE_TOO_OLD, writer);
+    mp_write_text(writer, "too_old"); /* always empty, for the programs that read it */
+    mp_write_array(writer, 0);
     mp_map_end(writer, map);
     return OK;
 }
