@@ -15,7 +15,6 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
-#include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -78,16 +77,14 @@ static struct arrival arrival_of(struct applicant entry)
                                .state = link_state_of(entry.fields),
                                .has_layer = mp_map_get(entry.fields, "kind").size != 0 };
 
-    arrival.state.dropped |= entry.fields.size == 0;
     arrival.has_key = uuid_parse(mp_map_text(entry.fields, APPLICANT_KEY_FIELD), arrival.key);
     return arrival;
 }
 
-static struct link_state state_after(struct node *node, const struct arrival *arrival,
+static struct link_state state_after(const struct node *node, const struct arrival *arrival,
                                      const struct linked_member *member)
 {
     struct link_state state = member->state;
-    const bool was_named = state.known ? !state.dropped : hq_link_is_linked(member->link);
 
     state.dropped = arrival->state.dropped;
     state.rank = arrival->state.rank;
@@ -95,8 +92,6 @@ static struct link_state state_after(struct node *node, const struct arrival *ar
     state.held = (!state.known || state.held) && member->status != MEMBER_NONE &&
                  member->status != MEMBER_LEFT &&
                  arrival->state.applied_s <= node->self->upgraded_s;
-    if (!arrival->state.known && !was_named && !state.dropped)
-        state.applied_s = today_stamp_s(node) + 1;
     if (state.applied_s < arrival->state.applied_s)
         state.applied_s = arrival->state.applied_s;
     return state;
@@ -419,17 +414,12 @@ static enum status ask(struct node *node)
 
 enum status intake_turn(struct node *node)
 {
-    const struct link *link = links_to_hq(node);
     struct intake *intake = node->intake;
     enum status status = OK;
 
-    /* An upgraded HQ has more to tell. */
-    node->linked->ask_again |=
-        link != NULL && link->greeted && link->layers != intake->hq_layers;
     if (intake->epoch != hq_mark(node)->epoch || node->linked->ask_again) {
         intake_done(intake);
         intake->epoch = hq_mark(node)->epoch;
-        intake->hq_layers = link != NULL && link->layers;
         node->linked->ask_again = node->linked->may_be_home = node->linked->lacks_room = false;
     }
     if (intake->answer.size != 0)

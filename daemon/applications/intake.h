@@ -17,7 +17,6 @@ struct intake {
     bool repeats;                  /* except for labels of homes, which are asked for again */
     uint64_t repeat_since;         /* from here */
     struct applicants_range asked; /* its `request` is 0 unless an answer is due */
-    bool hq_layers;                /* HQ has known about layers since position 0 */
     bool asks_after_pass;          /* refresh.h has taken the version from a member */
     int64_t link_ms;               /* when the link of the last request came up */
     int64_t at_ms;                 /* the earliest time for the next request */

@@ -27,7 +27,6 @@
 /* An answer that is being written. */
 struct reply {
     uint32_t feed;
-    bool layers;
     struct applicants_range range;
     struct mp_writer entries;
     size_t count;
@@ -46,7 +45,7 @@ void routing_on_request(struct node *node, struct link *link, struct slice messa
              roster_signed(node, code, request.range.own_epoch, request.range.own_seq,
                            request.envelope, applicants_verify))
         node->routing->requests[feed] =
-            (struct routing_request){ true, link->layers, link->handle, request.range };
+            (struct routing_request){ true, link->handle, request.range };
 }
 
 /* Check whether HQ holds all that the chapter had at its latest request. */
@@ -166,9 +165,9 @@ static bool is_behind(const struct linked_member *member, uint64_t version,
     if (version == 0 || version < member->version)
         return false;
     if (!member->state.known && !hq_link_is_linked(member->link))
-        return applies || (state.known && state.applied_s != 0);
+        return applies || state.applied_s != 0;
     return state.dropped != member->state.dropped ||
-           (state.known && member->state.known && state.applied_s > member->state.applied_s) ||
+           (member->state.known && state.applied_s > member->state.applied_s) ||
            (!state.dropped && version > member->version);
 }
 
@@ -184,7 +183,7 @@ static enum status consider(struct node *node, struct reply *reply, const struct
 
     const bool has_list = link_facts_named(node, value, &list);
     const bool named = applies_to_has(&list, code) || (has_list && BUG(APPLICANT_TOLD_TO_ALL));
-    struct link_state state = { .known = reply->layers, .dropped = !named };
+    struct link_state state = { .known = true, .dropped = !named };
     const bool has_applied = link_facts_applied(node, value, code, &state.applied_s) || named;
     const struct slice answer = application_answer(history_text(values, ANSWERS_FIELD), code);
 
@@ -194,8 +193,8 @@ static enum status consider(struct node *node, struct reply *reply, const struct
         state.rank++;
     const enum member_status status = member_status_of(history_text(values, "status"));
     const bool applies = named && status == MEMBER_ACTIVE;
-    const char *told = reply->layers ? link_state_format(state, text) : NULL;
-    const bool may_link = told != NULL && has_applied && status != MEMBER_PENDING;
+    const char *told = link_state_format(state, text);
+    const bool may_link = has_applied && status != MEMBER_PENDING;
 
     memcpy(entry.hq_id, row->id, ID_SIZE);
     entry.version = has_list ? application_version(value) : 0;
@@ -240,7 +239,7 @@ static enum status answer(struct node *node, uint32_t feed, size_t *rows_left)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct routing_request *request = &node->routing->requests[feed];
-    struct reply reply = { .feed = feed, .layers = request->layers, .range = request->range };
+    struct reply reply = { .feed = feed, .range = request->range };
     const char *code = request->range.code;
     /* Otherwise a record concerns the chapter only if it contains the code. */
     const bool reads_all = has_taken_over(node, code) || BUG(APPLICANT_TOLD_TO_ALL);
@@ -275,8 +274,7 @@ static enum status answer(struct node *node, uint32_t feed, size_t *rows_left)
             status = consider(node, &reply, &row);
     }
     /* A later row may have left the range, so the chapter must not think that it knows all. */
-    if (status == OK && row.seq > request->range.until && request->layers &&
-        reply.range.until > reply.range.since)
+    if (status == OK && row.seq > request->range.until && reply.range.until > reply.range.since)
         reply.range.until--;
     if (status == OK || status == NOT_FOUND) {
         struct mp_writer *writer = turn_writer(node);

@@ -15,7 +15,6 @@ struct node;
 struct routing {
     struct routing_request {
         bool open;
-        bool layers; /* the chapter keeps linked members in layers */
         transport_link link;
         struct applicants_range range;
     } requests[ORIGINS_MAX]; /* by feed: the latest one */

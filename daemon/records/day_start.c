@@ -63,21 +63,18 @@ void day_start_note_beat(struct node *node, const struct beat *beat, int64_t del
                               !names_other_history(node, beat);
 }
 
-/* Return what HQ's latest hello said, or NULL if HQ has sent no recent heartbeat. */
-static const struct contact *hq_heard(const struct node *node)
+/* Check whether HQ has sent a heartbeat recently. */
+static bool hears_hq(const struct node *node)
 {
     const int64_t at_ms = node->day_start->beat.at_ms;
 
-    if (at_ms == 0 || clock_boot_ms() - at_ms >= BEAT_FRESH_MS)
-        return NULL;
-    return &node->links->contacts[feeds_find_peer(node, "hq")];
+    return at_ms != 0 && clock_boot_ms() - at_ms < BEAT_FRESH_MS;
 }
 
 /* R23.7 */
 bool day_start_is_denied(struct node *node, int32_t date)
 {
     const struct day_start *day_start = node->day_start;
-    const struct contact *hq = hq_heard(node);
     const struct feed *feed;
     const struct feed_mark *held;
 
@@ -85,10 +82,8 @@ bool day_start_is_denied(struct node *node, int32_t date)
         return false;
     if (today_doubt(node) != TODAY_TRUSTED && today_peers_deny(node, date))
         return true;
-    if (hq == NULL)
+    if (!hears_hq(node))
         return false;
-    if (!hq->knows_days)
-        return true;
     feed = &node->feeds->list[feeds_find(node, "hq")]->replica.feed;
     held = &feed->tier[TIER_FEDERATION];
     /* After a fork, the heartbeat may name another history, in which the date is open. */
@@ -144,17 +139,14 @@ enum status day_start_pass(struct node *node, int32_t date)
 }
 
 /* Check whether to restart tracking from today. Until HQ opens a count date, the local clock
- * alone sets the start, and it may have been ahead in an earlier run. Also, no counts are due
- * for the time in which HQ did not support count dates. */
+ * alone sets the start, and it may have been ahead in an earlier run. */
 static bool begins_anew(struct node *node, int32_t today)
 {
     const int32_t since = node->day_start->since;
-    const struct contact *hq = hq_heard(node);
 
     if (today == 0 || today == since)
         return false;
-    return since == 0 || (today < since && today_trusted(node) != 0) ||
-           (hq != NULL && !hq->knows_days);
+    return since == 0 || (today < since && today_trusted(node) != 0);
 }
 
 /* R23.10: A node never signs counts for dates before it began to track them. */
@@ -287,7 +279,7 @@ int32_t day_start_lapse_date(struct node *node, int32_t today)
         today = begun;
     if (coming == 0 || coming > today || node->self->is_hq)
         return today;
-    return hq_heard(node) != NULL && node->day_start->beat.vouches ? coming - 1 : today;
+    return hears_hq(node) && node->day_start->beat.vouches ? coming - 1 : today;
 }
 
 /* --- HQ's clock --------------------------------------------------------------------------- */

@@ -455,8 +455,8 @@ static void check_beat(struct node *node, uint32_t peer, const struct beat *beat
 void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
                 struct slice envelope)
 {
-    const bool may_last = !node->self->is_hq && !node->quiet->hears_hq &&
-                          strcmp(beat->origin, "hq") != 0;
+    const bool may_last =
+        !node->self->is_hq && !node->quiet->hears_hq && strcmp(beat->origin, "hq") != 0;
     const int64_t age_ms =
         may_last ? freshness_outage_window_ms(node->feeds->replica.feed_count) - BEAT_FRESH_MS
                  : 0;
@@ -495,7 +495,7 @@ static void show_on_other_links(struct node *node, const struct link *link, uint
     for (size_t i = 0; i < node->links->count; i++) {
         const struct link *other = &node->links->list[i];
 
-        if (other != link && other->peer == link->peer && other->hints)
+        if (other != link && other->peer == link->peer && other->greeted)
             beats_show(node, other, index);
     }
 }

@@ -19,8 +19,7 @@ void broadcast_tree_note_beat(struct node *node, const struct link *link, uint32
                               int64_t first_ms)
 {
     if (links_is_to_hq(node, link) && index != node->feeds->own)
-        node->broadcast_tree->of[index].until_ms =
-            first_ms + ROUND_OVERDUE_MS;
+        node->broadcast_tree->of[index].until_ms = first_ms + ROUND_OVERDUE_MS;
 }
 
 void broadcast_tree_note_summary(struct node *node, uint32_t index, bool answered)
@@ -82,10 +81,10 @@ static bool choose(struct node *node)
     return changed;
 }
 
-/* Subscribe to everything if the peer sends no hints, or while this node is recovering. */
+/* Subscribe to everything while this node is recovering. */
 static enum link_topics topics_for(const struct node *node, const struct link *link)
 {
-    if (!link->hints || node->signing->recovering)
+    if (node->signing->recovering)
         return TOPICS_ALL;
     return links_is_to_hq(node, link) ? TOPICS_OF_OTHERS : TOPICS_WITHOUT_PARENT;
 }

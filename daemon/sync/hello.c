@@ -335,11 +335,7 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
         return false;
     brief = (hello.capabilities & WIRE_BRIEF) != 0;
     link->unpacks = (hello.capabilities & WIRE_UNPACKS) != 0;
-    link->layers = (hello.capabilities & WIRE_LAYERS) != 0;
-    link->hints = (hello.capabilities & WIRE_HINTS) != 0;
     ports_on_hello(node, link, hello.capabilities);
-    node->links->contacts[link->peer].tries = (hello.capabilities & WIRE_TRIES) != 0;
-    node->links->contacts[link->peer].knows_days = (hello.capabilities & WIRE_DAYS) != 0;
     node->links->contacts[link->peer].vouches = (hello.capabilities & WIRE_VOUCHES) != 0;
     today_note_peer(node, link->peer, hello.capabilities >> WIRE_CLOCK_SHIFT,
                     (hello.capabilities & WIRE_VOUCHES) != 0);

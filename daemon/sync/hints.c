@@ -37,7 +37,7 @@ static void send_hint(struct node *node, uint32_t index)
     for (size_t i = 0; i < node->links->count; i++) {
         const struct link *link = &node->links->list[i];
 
-        if (link->dialled || !link->hints)
+        if (link->dialled || !link->greeted)
             continue;
         node->turn->out_has_hint = !BUG(HINT_BEFORE_FLUSH);
         if (!node->self->is_hq) {

@@ -178,10 +178,9 @@ static uint32_t choose_peer(const struct node *node)
     uint32_t chosen = NO_PEER;
 
     for (uint32_t i = 0; i < node->feeds->replica.peer_count; i++)
-        if (peers[i]->up && node->links->contacts[i].tries &&
-            (chosen == NO_PEER || strcmp(peers[i]->code, "hq") == 0 ||
-             (strcmp(peers[chosen]->code, "hq") != 0 &&
-              strcmp(peers[i]->code, peers[chosen]->code) < 0)))
+        if (peers[i]->up && (chosen == NO_PEER || strcmp(peers[i]->code, "hq") == 0 ||
+                             (strcmp(peers[chosen]->code, "hq") != 0 &&
+                              strcmp(peers[i]->code, peers[chosen]->code) < 0)))
             chosen = i;
     return chosen;
 }

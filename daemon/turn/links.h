@@ -77,8 +77,6 @@ struct link {
     bool one_port;       /* the peer cannot subscribe, so published messages are sent here */
     bool one_port_meant; /* that is intended (sync/ports.h) */
     bool unpacks;        /* the peer's hello says that it accepts compressed changes */
-    bool layers;         /* the peer keeps linked members in layers */
-    bool hints;          /* both ends send hints */
     struct link_summary summary;
     int64_t interval_ms; /* the longest pause between the peer's messages */
     int64_t patience_ms; /* silence counts from this time at the earliest */
@@ -99,12 +97,11 @@ enum links_reason {
 /* The last contact with a peer since startup. A time of 0 means never. */
 struct contact {
     enum links_reason reason;
-    int64_t changed_ms;       /* when the peer last came up or went down */
-    int64_t seen_ms;          /* when its last message arrived */
-    uint32_t software;        /* the version in its latest hello */
-    const char *lacks;        /* a required capability that this hello lacks, or NULL */
-    bool tries;               /* from that hello: it answers reachability probes */
-    bool knows_days, vouches; /* from that hello: WIRE_DAYS, WIRE_VOUCHES */
+    int64_t changed_ms; /* when the peer last came up or went down */
+    int64_t seen_ms;    /* when its last message arrived */
+    uint32_t software;  /* the version in its latest hello */
+    const char *lacks;  /* a required capability that this hello lacks, or NULL */
+    bool vouches;       /* from its latest accepted hello: WIRE_VOUCHES */
 };
 
 struct links {

@@ -34,7 +34,6 @@ static const struct {
 static const char *why_of(const json_t *row, char out[WHY_SIZE])
 {
     static const char *const reasons[][2] = { { "silent", "count missing" },
-                                              { "older", "chapterd too old to count" },
                                               { "forked", "conflicting histories" },
                                               { "shut-out", "suspended or revoked" },
                                               { "late", "closed without its count" },

@@ -12,7 +12,6 @@ import { figureColumn, table } from "./table.js";
 
 const reasons = {
     "silent": _("Its count has not arrived."),
-    "older": _("Its version of chapterd is too old for count dates."),
     "forked": _("It signed two conflicting histories of changes."),
     "shut-out": _("Headquarters has suspended or closed it."),
     "late": _("It signed a count, but headquarters closed the date without it."),

@@ -29,8 +29,6 @@ function textOf({ cause, offered, refused, held }) {
                   offered);
     case "suspended":
         return _("{name} is suspended and cannot accept members. Resume it.");
-    case "outdated":
-        return _("{name} runs an old version of chapterd that cannot accept members. Ask it to upgrade.");
     case "behind":
         return _("Headquarters is waiting for the latest changes of {name}.");
     case "in-transfer":

@@ -107,7 +107,6 @@ const texts = new Map(Object.entries({
     "code-taken": _("Another chapter has or had this code. Choose a different one."),
     "invitation-unused": _("No chapter has asked to join with this invitation yet."),
     "invitation-used": _("The chapter has already joined with this invitation."),
-    "needs-upgrade": _("This chapter must update its software before it can receive members."),
     "no-address": _("Chapters cannot be invited until headquarters has a public address. Ask your administrator to set one."),
     "no-chapter": _("There is no chapter with the code {chapter}."),
     "other-type": _("Members cannot be passed between a chapter and an interest group."),

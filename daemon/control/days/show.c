@@ -24,7 +24,6 @@
 #include "daemon/sync/last_contact.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/links.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -89,8 +88,6 @@ static const char *problem_of(struct node *node, const struct day *day, const st
                                                        [VERDICT_TOO_LARGE] = "too-large" };
     const struct roster_node *place = roster_find(node, line->code);
     const uint32_t feed = feeds_find(node, line->code);
-    const uint32_t peer = feeds_find_peer(node, line->code);
-    const struct link *link = peer == NO_PEER ? NULL : links_to_peer(node, peer);
 
     if (is_signed(line))
         return NULL;
@@ -107,8 +104,7 @@ static const char *problem_of(struct node *node, const struct day *day, const st
         return "shut-out";
     if (feed != NO_PEER && node->feeds->list[feed]->replica.feed.freeze != FREEZE_NONE)
         return "forked";
-    return link != NULL && link->greeted && !node->links->contacts[peer].knows_days ? "older"
-                                                                                    : "silent";
+    return "silent";
 }
 
 static void write_text(struct mp_writer *writer, const char *key, const char *text)
@@ -420,7 +416,7 @@ enum status day_show(struct request *request, struct mp_writer *writer)
                              &held.day.result.terms, classes.complete ? &classes.sum : NULL);
     write_why(node, &held.day, &sum, writer);
     tiers_preset_write_chapters(node, NO_PEER, false, writer);
-    day_classes_write_without(writer, node, &held, &classes);
+    day_classes_write_without(writer, &held.day, &classes);
     mp_map_end(writer, map);
     return OK;
 }

@@ -76,10 +76,8 @@ static bool is_expected(const struct node *node, const struct link *link)
 {
     if (link->one_port)
         return link->one_port_meant;
-    /* A version that answers no probes does not publish over the first port either. */
     if (link->up)
-        return ports_trouble_is_expected(link, PORT_XPUB, false) &&
-               (!link->greeted || node->links->contacts[link->peer].tries);
+        return ports_trouble_is_expected(link, PORT_XPUB, false);
     return !link->probe && ports_trouble_is_expected(link, PORT_ROUTER, false) &&
            broadcast_tree_reaches_hq(node);
 }

@@ -55,11 +55,6 @@ static enum status check_receiver(struct request *request, const struct plan *pl
                               "chapterctl chapters list",
                               "%s is suspended or revoked, so it cannot receive members",
                               plan->into);
-    if (dissolve_report_cannot_answer(request->node, plan->into))
-        return request_refuse(request, REFUSAL("needs-upgrade", .field = "to"), REFUSED,
-                              "ask that chapter to upgrade, then try again",
-                              "%s runs a version of chapterd that cannot accept transfers",
-                              plan->into);
     if (place->entry.is_group != plan->chapter->is_group)
         return request_refuse(
             request, REFUSAL("other-type", .field = "to"), REFUSED, "chapterctl chapters list",

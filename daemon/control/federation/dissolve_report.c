@@ -12,7 +12,6 @@
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/links.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
@@ -51,15 +50,6 @@ static void explain_obstacle(const char *code, enum dissolution_obstacle obstacl
     }
 }
 
-/* Versions without count dates have no transfers either. */
-bool dissolve_report_cannot_answer(struct node *node, const char *code)
-{
-    const uint32_t peer = feeds_find_peer(node, code);
-    const struct link *link = peer == NO_PEER ? NULL : links_to_peer(node, peer);
-
-    return link != NULL && link->greeted && !node->links->contacts[peer].knows_days;
-}
-
 /* Check whether something keeps the chapter's answers from reaching HQ, and if so say what. */
 static bool explain_hindrance(struct node *node, const char *code, struct wait *wait)
 {
@@ -73,10 +63,6 @@ static bool explain_hindrance(struct node *node, const char *code, struct wait *
         wait->cause = "suspended";
         SAY(wait->text, "%s is suspended, so it cannot take members in", code);
         SAY(wait->remedy, "chapterctl chapters resume %s", code);
-    } else if (dissolve_report_cannot_answer(node, code)) {
-        wait->cause = "outdated";
-        SAY(wait->text, "%s runs a version of chapterd that cannot accept transfers", code);
-        SAY(wait->remedy, "ask %s to upgrade", code);
     } else if (quota_is_exceeded(&node->feeds->list[feed]->quota) ||
                feeds_mark(node, feed, TIER_HQ)->seq <
                    feeds_mark(node, feed, TIER_FEDERATION)->seq) {

@@ -15,7 +15,5 @@ enum status dissolve_report_write(struct node *node, uint32_t feed,
                                   struct mp_writer *writer) MUST_CHECK;
 /* Add a notice for each dissolved chapter that still has members. */
 void dissolve_report_add_notices(struct node *node, struct listing *notices);
-/* Check whether the chapter is known to run a version without transfers. */
-bool dissolve_report_cannot_answer(struct node *node, const char *code);
 
 #endif
