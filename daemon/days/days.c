@@ -10,7 +10,6 @@
 #include "daemon/days/counted_lists.h"
 #include "daemon/days/draft.h"
 #include "daemon/days/ledger.h"
-#include "daemon/days/result.h"
 #include "daemon/days/rolls.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
@@ -232,26 +231,6 @@ static bool count_and_sign(struct node *node)
     return counted;
 }
 
-/* R23.31: once HQ takes applications, declare again each date whose rates older nodes can still
- * read, one per turn. */
-static bool hide_rates(struct node *node)
-{
-    const struct calendar *calendar = calendar_of(node);
-    struct ledger_day held;
-    const char *error;
-    const char *remedy;
-
-    if (!node->self->is_hq || !calendar->applications || node->turn->failed)
-        return false;
-    for (size_t i = 0; i < calendar->count; i++)
-        if (calendar->list[i].shows_rates && signing_ready(node, &error, &remedy) == OK &&
-            !restored_awaits_surplus(node) &&
-            turn_check(node, ledger_get_day(node, calendar->list[i].date, &held)) == OK &&
-            !held.day.closed)
-            return result_declare(node, &held.day) == OK;
-    return false;
-}
-
 bool days_turn(struct node *node)
 {
     if (node->turn->failed || turn_check(node, day_start_turn(node)) != OK ||
@@ -264,7 +243,7 @@ bool days_turn(struct node *node)
         node->days->settling = false;
         end_count(node);
     }
-    return count_and_sign(node) || node->pending_work->tallies_due || hide_rates(node);
+    return count_and_sign(node) || node->pending_work->tallies_due;
 }
 
 int64_t days_next_ms(struct node *node)

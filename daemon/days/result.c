@@ -7,7 +7,6 @@
 #include "daemon/days/publish.h"
 #include "daemon/days/shares.h"
 #include "daemon/own/batch.h"
-#include "daemon/records/calendar.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -59,8 +58,6 @@ enum status result_declare(struct node *node, struct day *day)
 
     if (status == TOO_LARGE)
         return status;
-    day->expects_linked =
-        calendar_of(node)->applications && day->result.terms.currency[0] != '\0';
     return turn_check(node, status == OK ? put_day(node, day) : status);
 }
 

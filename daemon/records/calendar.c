@@ -95,11 +95,8 @@ static void read_change(struct node *node, const struct change *change)
         node->calendar->applications = classes.applications;
     }
     if (change->type == RECORD_DAY && day_read(value, &day) == OK && !day.withdrawn &&
-        (entry = enter(node, change, day.result.terms.date)) != NULL) {
+        (entry = enter(node, change, day.result.terms.date)) != NULL)
         entry->purpose = day.result.terms.purpose;
-        entry->shows_rates =
-            !day.closed && !day.expects_linked && day.result.terms.currency[0] != '\0';
-    }
     if (change->type == RECORD_TALLY && tally_record_read(value, &record) == OK &&
         (entry = enter(node, change, record.tally.date)) != NULL) {
         entry->opened = true;

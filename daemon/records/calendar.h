@@ -19,7 +19,6 @@ struct calendar_day {
     int32_t date;
     enum day_purpose purpose;
     bool opened;
-    bool shows_rates; /* the date is not closed, and its dues do not expect linked members */
 };
 
 struct calendar {

@@ -26,18 +26,17 @@ void day_id_of(const uint8_t federation[HASH_SIZE], enum record_type type, const
     uuid_mark_v8(out_id);
 }
 
-/* R23.22, R23.27, R23.31: write nil instead of rates that older nodes would reject or
- * misapply. */
-static void write_small_rates(struct mp_writer *writer, const struct day_terms *terms,
-                              bool linked)
+/* --- the result --------------------------------------------------------------------------- */
+
+/* R23.22: the result has rates only if its own figures and those rates give the dues. */
+static void write_result_rates(struct mp_writer *writer, const struct day_result *result)
 {
-    if (linked || day_rates_are_large(terms) || !terms_bill_by_kind(terms))
+    if (result->linked != 0 || result->shares.exists || day_rates_are_large(&result->terms) ||
+        !terms_bill_by_kind(&result->terms))
         mp_write_nil(writer);
     else
-        terms_write_rates(writer, terms);
+        terms_write_rates(writer, &result->terms);
 }
-
-/* --- the result --------------------------------------------------------------------------- */
 
 static size_t result_sign(const struct day_result *result, const struct sign_key *key,
                           uint8_t out[ENVELOPE_SIZE_MAX])
@@ -56,7 +55,7 @@ static size_t result_sign(const struct day_result *result, const struct sign_key
         mp_write_uint(&writer, result->active[kind]);
     mp_write_uint(&writer, result->count);
     mp_write_bin(&writer, result->list, HASH_SIZE);
-    write_small_rates(&writer, &result->terms, result->linked != 0 || result->shares.exists);
+    write_result_rates(&writer, result);
     ASSERT(writer.status == OK);
     return envelope_write(day_tag, mp_writer_bytes(&writer), key, out, ENVELOPE_SIZE_MAX);
 }
@@ -177,7 +176,7 @@ enum status day_supplement_read(struct slice envelope, struct slice result,
     if ((whole.shares.exists = count == 7))
         mp_read_bin_exact(&reader, whole.shares.hash, HASH_SIZE);
     whole.has_supplement = true;
-    /* Rates in the result are what older nodes apply, so the two must agree. */
+    /* A certificate without the supplement has the rates of the result, so the two must agree. */
     if (mp_reader_finish(&reader) != OK || (count != 7 && count != 5u + (whole.linked != 0)) ||
         (out->terms.currency[0] != '\0' && !day_rates_equal(&out->terms, &whole.terms)))
         return INVALID;
@@ -201,32 +200,17 @@ void day_keep_rates(struct day *day, uint64_t until_s)
     day->former[day->former_count++] = (struct day_former){ until_s, day->result.terms };
 }
 
-/* Older nodes read only "former", which cannot describe all rates (R23.27). */
-static bool were_by_kind(const struct day *day)
-{
-    for (size_t i = 0; i < day->former_count; i++)
-        if (!terms_bill_by_kind(&day->former[i].terms))
-            return false;
-    return true;
-}
-
 static void write_former(struct mp_writer *writer, const struct day *day)
 {
-    const bool by_kind = were_by_kind(day);
-
     if (day->former_count == 0)
         return;
-    mp_write_text(writer, by_kind ? "former" : "former_terms");
+    mp_write_text(writer, "former_terms");
     mp_write_array(writer, day->former_count);
     for (size_t i = 0; i < day->former_count; i++) {
-        mp_write_array(writer, by_kind ? 2 : 3);
+        mp_write_array(writer, 3);
         mp_write_uint(writer, day->former[i].until_s);
-        if (by_kind) {
-            terms_write_rates(writer, &day->former[i].terms);
-        } else {
-            terms_write_class_rates(writer, &day->former[i].terms);
-            mp_write_bool(writer, day->former[i].terms.paid_up);
-        }
+        terms_write_class_rates(writer, &day->former[i].terms);
+        mp_write_bool(writer, day->former[i].terms.paid_up);
     }
 }
 
@@ -236,7 +220,6 @@ static void write_closed(struct mp_writer *writer, const struct day *day,
     uint8_t supplement[ENVELOPE_LARGE_MAX];
     uint8_t envelope[ENVELOPE_SIZE_MAX];
     const struct slice result = slice_of(envelope, result_sign(&day->result, key, envelope));
-    struct day_result plain = day->result;
 
     mp_write_text(writer, "result");
     mp_write_bin(writer, result.data, result.size);
@@ -244,17 +227,15 @@ static void write_closed(struct mp_writer *writer, const struct day *day,
         mp_write_text(writer, "share_supplement");
         mp_write_bin(writer, supplement,
                      supplement_sign(&day->result, result, key, supplement));
-        /* R23.34: older nodes get the voting rights, but no rates. */
-        plain.shares.exists = false;
-        plain.terms.currency[0] = '\0';
     }
     if (day->result.linked != 0) {
         mp_write_text(writer, "size");
         mp_write_bin(writer, supplement, size_sign(&day->result, result, key, supplement));
     }
-    if (day->result.has_supplement) {
+    if (day->result.has_supplement && !day->result.shares.exists) {
         mp_write_text(writer, "supplement");
-        mp_write_bin(writer, supplement, supplement_sign(&plain, result, key, supplement));
+        mp_write_bin(writer, supplement,
+                     supplement_sign(&day->result, result, key, supplement));
     }
     mp_write_text(writer, "tallies");
     mp_write_array(writer, day->result.count);
@@ -268,13 +249,10 @@ static void write_closed(struct mp_writer *writer, const struct day *day,
 void day_write(struct mp_writer *writer, const struct day *day, const struct sign_key *key)
 {
     const struct day_terms *terms = &day->result.terms;
-    /* R23.21: older nodes ignore a record without "for". */
     const bool withdrawn = day->withdrawn && !day->closed;
-    const bool linked = day->closed ? day->result.linked != 0 || day->result.shares.exists
-                                    : day->expects_linked;
 
     const size_t map = mp_map_begin(writer);
-    if (!day->closed && !linked && !terms_bill_by_kind(terms)) {
+    if (!day->closed && terms->currency[0] != '\0') {
         mp_write_text(writer, "class_rates");
         terms_write_class_rates(writer, terms);
     }
@@ -284,10 +262,6 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
     if (!withdrawn)
         mp_write_key_text(writer, "for", day_purpose_name(terms->purpose));
     write_former(writer, day);
-    if (!linked && day_rates_are_large(terms) && terms_bill_by_kind(terms)) {
-        mp_write_text(writer, "large_rates");
-        terms_write_rates(writer, terms);
-    }
     if (!day->closed && terms->no_vote.count != 0) {
         mp_write_text(writer, "no_vote");
         terms_write_no_vote(writer, terms);
@@ -295,11 +269,7 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
     if (!day->closed && terms->paid_up)
         mp_write_key_bool(writer, "paid_up", true);
     mp_write_text(writer, "rates");
-    write_small_rates(writer, terms, linked);
-    if (!day->closed && linked) {
-        mp_write_text(writer, "share_rates");
-        terms_write_class_rates(writer, terms);
-    }
+    mp_write_nil(writer); /* R23.2: readers require the key */
     if (day->closed)
         write_closed(writer, day, key);
     if (withdrawn)
@@ -307,7 +277,7 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
     mp_map_end(writer, map);
 }
 
-/* Ignore a malformed list, as older nodes do.  No figure depends on it. */
+/* Ignore a malformed list.  No figure depends on it. */
 static void read_former(struct slice value, struct day *out)
 {
     const struct slice by_kind = mp_map_get(value, "former");
@@ -361,7 +331,7 @@ static enum status read_closed(struct slice value, struct day *out)
     return mp_reader_finish(&reader) == OK ? OK : INVALID;
 }
 
-/* The date stays a count date, as it does at older nodes, even if these keys are malformed. */
+/* The date stays a count date even if these keys are malformed. */
 static void read_class_terms(struct slice value, const char *rates_key, struct day_terms *out)
 {
     struct day_terms terms = *out;
@@ -378,6 +348,14 @@ static void read_class_terms(struct slice value, const char *rates_key, struct d
     mp_reader_init(&reader, mp_map_get(value, "paid_up"));
     terms.paid_up = mp_read_bool(&reader);
     *out = terms;
+}
+
+/* R23.38: HQ's history may have the rates under other keys. */
+static const char *rates_key_of(struct slice value)
+{
+    if (mp_map_get(value, "share_rates").size != 0)
+        return "share_rates";
+    return mp_map_get(value, "linked_rates").size != 0 ? "linked_rates" : "class_rates";
 }
 
 static enum status read_declared(struct slice value, struct day *out)
@@ -398,11 +376,7 @@ static enum status read_declared(struct slice value, struct day *out)
     terms->purpose = day_purpose_of(purpose);
     mp_reader_init(&reader, mp_map_get(value, "rates"));
     terms_read_rates(&reader, INT32_MAX, terms);
-    const char *older_key =
-        mp_map_get(value, "linked_rates").size != 0 ? "linked_rates" : "class_rates";
-
-    out->expects_linked = mp_map_get(value, "share_rates").size != 0;
-    read_class_terms(value, out->expects_linked ? "share_rates" : older_key, terms);
+    read_class_terms(value, rates_key_of(value), terms);
     return mp_reader_finish(&reader) == OK && terms->purpose != FOR_COUNT ? OK : INVALID;
 }
 

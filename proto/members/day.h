@@ -51,9 +51,8 @@ void day_hash_breakdown(uint8_t hash[HASH_SIZE], struct slice envelope);
 struct day {
     struct day_result result;
     bool closed;
-    uint64_t closed_s;   /* 0 if HQ did not record the time */
-    bool withdrawn;      /* HQ canceled its declaration, so there is no purpose and no rate */
-    bool expects_linked; /* the date is not closed, and HQ bills by shares (R23.34) */
+    uint64_t closed_s; /* 0 if HQ did not record the time */
+    bool withdrawn;    /* HQ canceled its declaration, so there is no purpose and no rate */
     size_t former_count;
     struct day_former {
         uint64_t until_s;

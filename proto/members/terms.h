@@ -49,10 +49,9 @@ const struct named_rate *terms_class_rate(const struct day_terms *terms, const c
 /* Check whether the dues, or the voters, depend on a chapter's breakdown (breakdown.h). */
 bool terms_bill_by_breakdown(const struct day_terms *terms);
 bool terms_vote_by_breakdown(const struct day_terms *terms);
-/* Check whether the dues are just a chapter's three figures times the rates of the kinds.
- * Older nodes can compute no others (R23.27). */
+/* Check whether the dues are just a chapter's three figures times the rates of the kinds. */
 bool terms_bill_by_kind(const struct day_terms *terms);
-/* Check whether the rate of a kind needs more than 32 bits.  Still older nodes cannot read such
+/* Check whether the rate of a kind needs more than 32 bits.  A result has no room for such
  * rates (R23.22). */
 bool day_rates_are_large(const struct day_terms *terms);
 /* Check whether the same members would cost the same under both terms. */

@@ -31,12 +31,9 @@ def test_billed_once_and_one_vote():
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
         hq.ctl("days", "declare", DAY, "--for", "election", *RATES)
         f.agree()
-        check(not f.files_contain("de", "share_rates"), "older nodes can read the rates")
         own = fill(fr, 2)
         matched = fr.add(name="Bea Roy", email="bea.roy@example.org")["id"]
         ann, ann_at_de, ann_at_fr = join_both(f, de, fr, "Ann Lee")
-        f.agree()
-        check(f.files_contain("de", "share_rates"), "HQ hides the rates from older nodes")
         bea = sign_up(hq, "Bea Roy", "fr")
         hq.ctl("classes", "set", "student=vote")  # rewrites the record that tells fr to ask HQ
         f.agree()

@@ -133,8 +133,7 @@ static void test_a_wrong_breakdown_is_missing(void **state)
     }
 }
 
-/* Older nodes read only "rates", "large_rates", "former" and the result. */
-static void check_hidden_from_older_nodes(struct day *day)
+static void check_rates_are_not_in_the_result(struct day *day)
 {
     static struct day read;
     struct day_result result;
@@ -144,9 +143,6 @@ static void check_hidden_from_older_nodes(struct day *day)
         day->closed = closed;
         const struct slice value = write_day(day);
 
-        assert_true(value_is_removal(mp_map_get(value, "rates")));
-        assert_int_equal(mp_map_get(value, "large_rates").size, 0);
-        assert_int_equal(mp_map_get(value, "former").size, 0);
         assert_int_equal(day_read(value, &read), OK);
         assert_true(day_rates_equal(&read.result.terms, &day->result.terms));
         assert_true(day_rates_equal(&read.former[0].terms, &day->result.terms));
@@ -155,7 +151,7 @@ static void check_hidden_from_older_nodes(struct day *day)
     assert_string_equal(result.terms.currency, "");
 }
 
-static void test_older_nodes_see_no_rates(void **state)
+static void test_a_result_has_no_rates_by_class(void **state)
 {
     (void)state;
     for (int variant = 0; variant < 3; variant++) {
@@ -166,39 +162,21 @@ static void test_older_nodes_see_no_rates(void **state)
             set_rate(&made.day.result.terms, variant == 1 ? "chapter" : "student", 1);
         if (variant == 2)
             set_rate(&made.day.result.terms, "individual", DAY_RATE_MAX);
-        check_hidden_from_older_nodes(&made.day);
+        check_rates_are_not_in_the_result(&made.day);
     }
 }
 
-/* Version 0.4.0 also reads "class_rates", and a supplement of five elements. */
-static void test_older_nodes_see_no_rates_for_linked_members(void **state)
+static void test_a_result_has_no_rates_for_linked_members(void **state)
 {
     static struct day read;
 
     (void)state;
-    for (int variant = 0; variant < 6; variant++) {
-        sample_day_init(&made);
-        made.day.closed = variant % 2;
-        made.day.expects_linked = !made.day.closed;
-        made.day.result.has_supplement = true;
-        made.day.result.linked = 2;
-        if (variant >= 2)
-            set_rate(&made.day.result.terms, variant < 4 ? "student" : "individual",
-                     DAY_RATE_MAX);
-        const struct slice value = write_day(&made.day);
-
-        assert_true(value_is_removal(mp_map_get(value, "rates")));
-        assert_int_equal(mp_map_get(value, "large_rates").size, 0);
-        assert_int_equal(mp_map_get(value, "class_rates").size, 0);
-        assert_int_equal(day_read(value, &read), OK);
-        assert_true(day_rates_equal(&read.result.terms, &made.day.result.terms));
-        assert_int_equal(read.expects_linked, made.day.expects_linked);
-        assert_int_equal(read.result.linked, made.day.closed ? 2 : 0);
-        if (made.day.closed) {
-            assert_int_equal(day_result_read(read.envelope, &read.result), OK);
-            assert_string_equal(read.result.terms.currency, "");
-        }
-    }
+    sample_day_init(&made);
+    made.day.result.has_supplement = true;
+    made.day.result.linked = 2;
+    check_rates_are_not_in_the_result(&made.day);
+    assert_int_equal(day_read(write_day(&made.day), &read), OK);
+    assert_int_equal(read.result.linked, 2);
 }
 
 static void test_the_largest_lists_fit(void **state)
@@ -229,7 +207,7 @@ static void test_the_largest_lists_fit(void **state)
     }
     assert_false(terms_set_rate(terms, slice_of_text("one-more"), &(int64_t){ 1 }));
     assert_true(has_breakdown(-1, &size));
-    check_hidden_from_older_nodes(&made.day);
+    check_rates_are_not_in_the_result(&made.day);
 }
 
 static void test_a_share_replaces_the_linked_members(void **state)
@@ -334,8 +312,8 @@ int main(void)
         cmocka_unit_test(test_dues_and_voters),
         cmocka_unit_test(test_linked_members),
         cmocka_unit_test(test_a_wrong_breakdown_is_missing),
-        cmocka_unit_test(test_older_nodes_see_no_rates),
-        cmocka_unit_test(test_older_nodes_see_no_rates_for_linked_members),
+        cmocka_unit_test(test_a_result_has_no_rates_by_class),
+        cmocka_unit_test(test_a_result_has_no_rates_for_linked_members),
         cmocka_unit_test(test_the_largest_lists_fit),
         cmocka_unit_test(test_a_share_replaces_the_linked_members),
         cmocka_unit_test(test_a_certificate_with_shares),

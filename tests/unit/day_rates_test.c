@@ -47,7 +47,7 @@ static void test_an_unknown_currency_is_read(void **state)
     assert_true(day_rates_equal(&read_back.result.terms, &day.result.terms));
 }
 
-static void test_older_nodes_see_no_large_rates(void **state)
+static void test_large_rates_are_not_in_the_result(void **state)
 {
     struct day_result signed_result;
 
@@ -55,19 +55,68 @@ static void test_older_nodes_see_no_large_rates(void **state)
     for (int closed = 0; closed < 2; closed++) {
         sample_day_init(&made);
         made.day.closed = closed;
-        made.day.result.terms.rates[1] = INT32_MAX;
-        assert_int_equal(mp_map_get(write_day(&made.day), "large_rates").size, 0);
+        made.day.result.has_supplement = true;
         made.day.result.terms.rates[1] = INT32_MIN;
-        assert_true(value_is_removal(mp_map_get(write_day(&made.day), "rates")));
         assert_int_equal(day_read(write_day(&made.day), &read_back), OK);
         assert_true(day_rates_equal(&read_back.result.terms, &made.day.result.terms));
     }
     assert_int_equal(day_result_read(read_back.envelope, &signed_result), OK);
     assert_string_equal(signed_result.terms.currency, "");
-    made.day.result.terms.rates[1] = DAY_RATE_MAX + 1;
-    assert_int_equal(day_read(write_day(&made.day), &read_back), INVALID);
-    made.day.result.terms.rates[1] = -DAY_RATE_MAX - 1;
-    assert_int_equal(day_read(write_day(&made.day), &read_back), INVALID);
+}
+
+static void write_no_rates(struct mp_writer *writer)
+{
+    mp_write_text(writer, "rates");
+    mp_write_nil(writer);
+}
+
+/* Write a declaration with its rates under `key`, and with them as former rates too. */
+static struct slice write_historic(const char *key, const struct day_terms *terms)
+{
+    const bool is_small = strcmp(key, "rates") == 0;
+    const bool is_large = strcmp(key, "large_rates") == 0;
+    const bool is_first = strcmp(key, "rates") < 0;
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, is_small ? 4 : 5);
+    mp_write_key_uint(&writer, "date", SAMPLE_DATE);
+    mp_write_key_text(&writer, "for", "dues");
+    mp_write_text(&writer, "former");
+    mp_write_array(&writer, 1);
+    mp_write_array(&writer, 2);
+    mp_write_uint(&writer, 5);
+    terms_write_rates(&writer, terms);
+    if (!is_small && !is_first)
+        write_no_rates(&writer);
+    mp_write_text(&writer, key);
+    (is_small || is_large ? terms_write_rates : terms_write_class_rates)(&writer, terms);
+    if (is_first)
+        write_no_rates(&writer);
+    assert_int_equal(writer.status, OK);
+    return mp_writer_bytes(&writer);
+}
+
+/* R23.38 */
+static void test_every_form_of_the_rates_is_read(void **state)
+{
+    static const char *const keys[] = { "rates", "large_rates", "linked_rates", "share_rates" };
+    struct day_terms terms = { .currency = "EUR", .rates = { 900, 50, 7 } };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        assert_int_equal(day_read(write_historic(keys[i], &terms), &read_back), OK);
+        assert_true(day_rates_equal(&read_back.result.terms, &terms));
+        assert_int_equal(read_back.former_count, 1);
+        assert_true(day_rates_equal(&read_back.former[0].terms, &terms));
+        terms.rates[1] = DAY_RATE_MAX;
+    }
+    terms.rates[1] = DAY_RATE_MAX + 1;
+    assert_int_equal(day_read(write_historic("large_rates", &terms), &read_back), INVALID);
+    terms.rates[1] = -DAY_RATE_MAX - 1;
+    assert_int_equal(day_read(write_historic("large_rates", &terms), &read_back), INVALID);
+    terms = (struct day_terms){ .currency = "EUr" };
+    assert_int_equal(day_read(write_historic("rates", &terms), &read_back), INVALID);
 }
 
 static void test_a_large_rate_in_a_result_is_malformed(void **state)
@@ -123,7 +172,7 @@ static void test_the_first_and_the_latest_rates_are_kept(void **state)
     assert_int_equal(read_back.former_count, 0);
 }
 
-static void test_older_nodes_ignore_a_withdrawn_date(void **state)
+static void test_a_withdrawn_date_has_no_purpose(void **state)
 {
     static const uint8_t date_alone[] = { 0x81, 0xa4, 'd', 'a', 't', 'e', 1 };
     struct day day = { .result.terms.date = SAMPLE_DATE, .withdrawn = true };
@@ -159,11 +208,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_currencies),
         cmocka_unit_test(test_an_unknown_currency_is_read),
-        cmocka_unit_test(test_older_nodes_see_no_large_rates),
+        cmocka_unit_test(test_large_rates_are_not_in_the_result),
+        cmocka_unit_test(test_every_form_of_the_rates_is_read),
         cmocka_unit_test(test_a_large_rate_in_a_result_is_malformed),
         cmocka_unit_test(test_dues_never_overflow),
         cmocka_unit_test(test_the_first_and_the_latest_rates_are_kept),
-        cmocka_unit_test(test_older_nodes_ignore_a_withdrawn_date),
+        cmocka_unit_test(test_a_withdrawn_date_has_no_purpose),
         cmocka_unit_test(test_a_supplement_belongs_to_one_result),
     };
 

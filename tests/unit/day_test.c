@@ -220,7 +220,8 @@ static void reads_days(void **state)
     made.day.result.terms.currency[2] = 'r';
     assert_int_equal(write_and_read(&day), INVALID);
     made.day.closed = false;
-    assert_int_equal(write_and_read(&day), INVALID);
+    assert_int_equal(write_and_read(&day), OK); /* a count date, but without dues */
+    assert_string_equal(day.result.terms.currency, "");
     made.day.result.terms.currency[0] = '\0';
     assert_int_equal(write_and_read(&day), OK);
     assert_true(!day.closed && day.result.terms.date == SAMPLE_DATE);

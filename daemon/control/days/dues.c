@@ -15,6 +15,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/days/payment.h"
 #include "daemon/days/shares.h"
+#include "daemon/records/calendar.h"
 #include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -201,7 +202,8 @@ static enum status get_shares(struct node *node, const struct ledger_day *held,
     struct breakdown own;
     enum status status;
 
-    if (held->opened || !held->day.expects_linked || !node->self->is_hq)
+    if (held->opened || held->day.closed || !node->self->is_hq ||
+        !calendar_of(node)->applications)
         return shares_get(node, &held->day.result.shares, out);
     status = counting_with_shares(node, &held->day.result.terms, day_today(node), &own, buffer);
     *out = mp_writer_bytes(buffer);
@@ -324,7 +326,7 @@ static enum status answer(struct request *request, enum day_stage stage,
     for (size_t i = 0; i < day->result.count; i++)
         classes.without[i] &=
             terms_bill_by_breakdown(terms) && is_billed(request, day->tallies[i].code);
-    day_classes_write_without(writer, request->node, &held, &classes);
+    day_classes_write_without(writer, &held.day, &classes);
     mp_map_end(writer, map);
     return OK;
 }
