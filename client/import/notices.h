@@ -10,8 +10,6 @@
 #include "client/base/spool.h"
 
 #define NOTICE_TEXT_SIZE 1024 /* a longer text is truncated */
-/* This notice is only for programs.  People get the question "empty-cells", or the preview. */
-#define NOTICE_STATUS_EMPTY "status-empty"
 /* A sparse list can have this notice in every row. */
 #define NOTICE_EMPTY_KEPT "empty-kept"
 

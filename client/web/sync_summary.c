@@ -4,7 +4,6 @@
  * Users may pay for their data, so the reply has no texts, and does not grow with the number of
  * chapters. */
 
-#include "client/output/aliases.h"
 #include "client/output/json.h"
 #include "client/web/endpoints.h"
 
@@ -58,7 +57,6 @@ void endpoint_sync(const struct visitor *visitor, struct reply *reply, json_t *a
         reply_failed(reply, exit_code, NULL, out);
         return;
     }
-    aliases_drop(status);
     alarms = json_array();
     add_alarms(alarms, json_object_get(status, "alarms"));
     add_alarms(alarms, json_object_get(status, "notices"));

@@ -576,14 +576,6 @@ static uint64_t purge_seq(struct node *node, const uint8_t member[ID_SIZE])
                : horizon;
 }
 
-static enum status count_presumed(struct store_txn *txn)
-{
-    uint64_t count = 0;
-    const enum status status = store_get_meta_uint(txn, META_PRESUMED, &count);
-
-    return status == OK ? store_put_meta_uint(txn, META_PRESUMED, count + 1) : status;
-}
-
 /* `values` has what is known about the member, with SLICE_NONE for an unknown tier. */
 static enum status presume(struct node *node, const uint8_t id[ID_SIZE],
                            const struct slice values[TIERS_ALL])
@@ -594,8 +586,7 @@ static enum status presume(struct node *node, const uint8_t id[ID_SIZE],
         (!erased_is_by_rule(node, id) &&
          (status = erased_note_traits(node, id, values, ERASED_BY_RECOVERY)) != OK) ||
         (status = store_delete_private(&node->turn->txn, id)) != OK ||
-        (status = erased_note_id(node, id, ERASED_BY_RECOVERY, purge_seq(node, id))) != OK ||
-        (status = count_presumed(&node->turn->txn)) != OK)
+        (status = erased_note_id(node, id, ERASED_BY_RECOVERY, purge_seq(node, id))) != OK)
         return status;
     node->erased->any = true;
     return erased_ask_pass(node, 0);

@@ -93,8 +93,6 @@ static enum status recover(struct node *node, enum epoch_reason reason)
         return status;
     if (is_first)
         status = store_put_meta_uint(&node->turn->txn, META_RECOVERY_HORIZON, mine->horizon);
-    if (status == OK && is_first)
-        status = store_put_meta_uint(&node->turn->txn, META_PRESUMED, 0);
     if (status == OK)
         status = store_put_meta_uint(&node->turn->txn, META_COPY_TIME, node->recovery->copy_s);
     if (status != OK)

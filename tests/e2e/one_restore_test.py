@@ -54,7 +54,7 @@ def test_settings_and_revocations():
         revoked.expect(401, "GET", "/members")
         kept.expect(200, "GET", "/members")
         check(settings(fr) == before, settings(fr))
-        told, = (x for x in fr.status()["alarms"] if "alias_of" not in x)
+        told, = fr.status()["alarms"]
         check(told["values"]["date"] == "2031-06-20" and "source set" in told["text"], told)
         f.pass_to("2031-06-25 12:00")
         f.pass_a_day()
@@ -252,11 +252,9 @@ def test_settings_of_a_former_version_wait_for_the_operator():
         check(shared["status"] == "active" and not {"email", "language"} & set(shared), shared)
         check("not shared until" in fr.ctl("import", write_list(f, ("Omar Noel", "2033-01-31")))[2],
               "an import does not say so")
-        check(alarm(fr, "sharing-restored")["alias_of"] == "sharing-limited", "the old code")
         fr.ctl("members", "year", "grace_days=60")
         fr.ctl("tiers", "set", "email=chapter")
         check(alarm(fr, "sharing-limited") is None, "the alarm stays")
-        check(alarm(fr, "sharing-restored") is None, "its old code stays")
         until(f, lambda: "language" in f.hq.json("members", "show", ida), "new values are shared")
 
 

@@ -9,11 +9,9 @@ import re
 from backup_failures_test import use_disk
 from browser import browser_of, run
 from dated import Dated
-from erase_reach_test import when_done
 from federation import HEARD, Federation, check, wait_until
 from list_server import ListServer, alarms, runs, stops
 from page_server import page_of
-from restores import alarm, go_back, recover, save
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
 ENGLISH_OR_JARGON = re.compile(r"\b(HQ|the|is|node|daemon|chapterctl|chapterd)\b|\d{4}", re.I)
@@ -317,24 +315,7 @@ def test_a_backup_is_due():
             fr.ctl("backup", "--due")
 
 
-def test_an_alias_is_not_shown():
-    with Dated() as f:
-        fr = f.join("fr")
-        erased = fr.add(name="Ida Graf")["id"]
-        save(fr)
-        when_done(fr, erased)
-        go_back(fr)
-        recover(fr)
-        wait_until(lambda: alarm(fr, "erased-unknown"), HEARD, "the alias")
-        problems = [x for x in fr.status()["alarms"] + fr.status()["notices"]
-                    if "alias_of" not in x]
-        with browser_of(fr) as browser:
-            browser.open("status")
-            browser.sees("main .alarms")
-            check(len(browser.all("main .alarms > li")) == len(problems), "a problem shows twice")
-
-
 if __name__ == "__main__":
     run(test_every_code_has_a_text, test_refusals_have_causes, test_problems_in_french,
         test_a_stopped_source, test_a_finding_leads_to_its_member, test_failing_backups,
-        test_an_alias_is_not_shown, test_a_backup_is_due)
+        test_a_backup_is_due)

@@ -111,14 +111,12 @@ enum exit_code source_print(const struct options *options, const json_t *source)
 static void print_entries(const struct options *options, const char *label,
                           const json_t *entries, const char *key)
 {
-    for (size_t i = 0, shown = 0; i < json_array_size(entries); i++) {
+    for (size_t i = 0; i < json_array_size(entries); i++) {
         const json_t *entry = json_array_get(entries, i);
         char place[IMPORT_HINT_SIZE];
         char hint[IMPORT_HINT_SIZE];
 
-        if (json_has_text(entry, "code", NOTICE_STATUS_EMPTY))
-            continue;
-        if (shown++ == SHOWN_MAX && !options->verbose) {
+        if (i == SHOWN_MAX && !options->verbose) {
             print_line("... and more. Add -v to show up to %d", PASS_LISTED_MAX);
             return;
         }

@@ -10,7 +10,6 @@
 
 #include "client/base/time.h"
 #include "client/commands/command.h"
-#include "client/output/aliases.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -372,7 +371,6 @@ static void ask(struct check *check)
 
     if (session_open(&check->options, &session) == OK)
         code = session_request(session, "status", args, &status);
-    aliases_drop(status);
     if (code == EXIT_OK)
         look(check, status);
     else if (code == EXIT_UNREACHABLE)

@@ -10,7 +10,6 @@
 #include "client/base/interrupt.h"
 #include "client/commands/command.h"
 #include "client/http/http.h"
-#include "client/output/aliases.h"
 #include "client/output/log_stream.h"
 #include "client/output/metrics.h"
 #include "client/output/report.h"
@@ -99,7 +98,6 @@ static void on_request(void *context, const struct http_request *request,
     } else if (session_open(&options, &session) == OK) {
         if (session_request(session, "status", args, &status) != EXIT_OK)
             status = NULL;
-        aliases_drop(status);
         out->code = 200;
         out->type = METRICS_TYPE;
         out->body = gather(status, &out->size);
@@ -169,6 +167,5 @@ static enum exit_code run_metrics(struct session *session, struct arguments argu
         return serve(options, json_string_value(listen));
     if ((code = session_request(session, "status", arguments.args, &status)) != EXIT_OK)
         return code;
-    aliases_drop(status);
     return print_metrics(options, status);
 }

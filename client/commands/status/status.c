@@ -10,7 +10,6 @@
 #include "client/commands/command.h"
 #include "client/commands/status/alarm.h"
 #include "client/commands/status/explain.h"
-#include "client/output/aliases.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
@@ -423,7 +422,6 @@ static enum exit_code run_status(struct session *session, struct arguments argum
         print_json(stdout, status);
         return EXIT_OK;
     }
-    aliases_drop(status);
     code = why != NULL ? print_chapter(options, status, why) : print_overview(options, status);
     if (code == EXIT_OK && options->verbose &&
         (code = print_details(options, feed_columns, COUNT_OF(feed_columns), feeds)) == EXIT_OK)

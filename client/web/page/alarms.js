@@ -58,7 +58,7 @@ function about({ code, values }) {
 export function problemsOf(alarms) {
     const problems = [];
 
-    for (const alarm of alarms.filter((one) => !one.alias_of).sort((a, b) => about(a).rank - about(b).rank)) {
+    for (const alarm of [...alarms].sort((a, b) => about(a).rank - about(b).rank)) {
         const { kind, text } = about(alarm);
         const isEffect = kind === "connection" && problems.length > 0;
 

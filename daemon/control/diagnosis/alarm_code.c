@@ -20,8 +20,6 @@ static const char *level_of(struct alarm_code code)
 {
     size_t i = 0;
 
-    if (code.alias_of != NULL)
-        return code.mild ? NULL : "warning";
     while (i < COUNT_OF(levels) && strcmp(levels[i].code, code.code) != 0)
         i++;
     ASSERT(i < COUNT_OF(levels));
@@ -48,7 +46,6 @@ void alarm_add(struct listing *list, struct alarm_code code, const char *remedy,
     va_end(arguments);
 
     const size_t map = mp_map_begin(writer);
-    write_if_set(writer, "alias_of", code.alias_of);
     mp_write_key_text(writer, "code", code.code);
     write_if_set(writer, "level", level_of(code));
     mp_write_key_text(writer, "remedy", remedy);

@@ -11,8 +11,7 @@
 /* A member that does not apply is NULL or 0. */
 struct alarm_code {
     const char *code;
-    const char *alias_of; /* the code under which people are shown the same problem */
-    const char *cause;    /* a stable word */
+    const char *cause; /* a stable word */
     const char *chapter;
     const char *name;   /* of that chapter, or of a database or a seat */
     const char *date;   /* YYYY-MM-DD */
@@ -25,12 +24,7 @@ struct alarm_code {
  * macro. */
 #define ALARM(...) ((struct alarm_code){ .code = __VA_ARGS__ })
 
-/* Give a code of an earlier release to the programs that look for it, beside the code that has
- * replaced it.  An alias has no row and no text in the web UI.  It is a warning, or with
- * `mild` a notice. */
-#define ALIAS(old, ...) ((struct alarm_code){ .code = old, .alias_of = __VA_ARGS__ })
-
-/* Add {alias_of?, code, level, remedy, text, values} to a list.  A notice has no level. */
+/* Add {code, level, remedy, text, values} to a list.  A notice has no level. */
 __attribute__((format(printf, 4, 5))) void alarm_add(struct listing *list,
                                                      struct alarm_code code, const char *remedy,
                                                      const char *format, ...);
