@@ -446,10 +446,16 @@ static bool may_be_displaced(const struct sim_op *op)
 static bool is_note_right(const struct sim_op *op, uint32_t value, uint32_t note)
 {
     bool is_former = note == op->backup_note;
+    bool since = false;
 
     /* A member who had been removed by then gets the fields from the backup's history. */
     for (size_t i = 0; i < op->told_count && op->backup_note == 0; i++)
         is_former |= note == op->told[i];
+    /* A removal since the backup has deleted the field, even if the id was then used again. */
+    for (size_t i = 0; i < op->told_count && note == 0; i++) {
+        since |= op->told[i] == op->backup_note;
+        is_former |= since && op->told[i] == 0;
+    }
     return note == value ||
            (world.restored[op->origin] && value <= world.values_at_loss[op->origin] &&
             (value != 0 || op->unsure) && is_former);
