@@ -230,7 +230,7 @@ struct page {
     bool by_id;
     struct list_place after; /* the last row examined; zero at the start of a feed */
     bool indexed;            /* the search index is up to date */
-    bool incomplete; /* changes are known to be missing */
+    bool incomplete;         /* changes are known to be missing */
     struct record_view view;
 };
 
