@@ -71,6 +71,13 @@ def check_applicants_are_linked(hq, fr, ids):
     linked(fr, ids["approved"], email="amara@example.net", status="active")
 
 
+def check_origins_are_known(lu):
+    """Of three absent members, one was transferred and one was added by hand."""
+    notices = import_rows(lu, LIST[1:-1], "--absent", "lapse")["notices"]
+    spared = sorted(x["text"].split(" did ")[0] for x in notices if x["code"] == "not-in-list")
+    check(spared == ["Hanne Decker", MOVED["name"]], notices)
+
+
 def check_mirror_knows_its_members(lu):
     """The first row returns and the last one goes.  Members from elsewhere stay."""
     expected = {*names(lu), LIST[0]["name"]} - {LIST[-1]["name"]}
@@ -123,6 +130,7 @@ def test_everything_is_there(version):
         erasure = f.nodes["fr"].ask("members.erase", id=f.recorded["ids"]["erased"])
         check(erasure["done"] and erasure["clean"], erasure)
         check_nobody_comes_back(f.nodes["fr"])
+        check_origins_are_known(f.nodes["lu"])
         check_health(f)
 
 
