@@ -14,11 +14,6 @@ const char *json_text(const json_t *object, const char *key)
     return text == NULL ? "" : text;
 }
 
-const char *json_text_or(const json_t *object, const char *key, const char *older)
-{
-    return json_text(object, json_object_get(object, key) != NULL ? key : older);
-}
-
 json_int_t json_count(const json_t *object, const char *key)
 {
     return json_integer_value(json_object_get(object, key));

@@ -29,8 +29,6 @@ void json_set_count(json_t *object, const char *key, uint64_t count);
 const json_t *json_find(const json_t *array, const char *key, const char *text);
 /* Count such objects. */
 size_t json_count_with(const json_t *array, const char *key, const char *text);
-/* Return the text under key, or under `older` if the daemon is too old to send key. */
-const char *json_text_or(const json_t *object, const char *key, const char *older);
 /* Choose the English singular or plural for the count under key. */
 const char *json_plural(const json_t *object, const char *key, const char *one,
                         const char *many);

@@ -282,7 +282,7 @@ static void add_count(char *text, size_t size, size_t count, const char *one, co
 static void print_verdict(const struct options *options, const json_t *node,
                           const json_t *feeds, size_t alarms, size_t notices)
 {
-    const char *state = json_text_or(node, "state_detail", "state");
+    const char *state = json_text(node, "state_detail");
     const bool is_alone = strcmp(state, "alone") == 0;
     char text[256] = "";
 
@@ -314,7 +314,7 @@ static void print_backup(const char *label, const json_t *backup)
     time_format_span(json_count(backup, "age_seconds"), span);
     if (json_is_integer(json_object_get(backup, "age_seconds")))
         print_line("%s: %s ago (place: %s)", label, span, place[0] != '\0' ? place : "unknown");
-    else if (backup != NULL) /* not an older daemon */
+    else if (backup != NULL) /* "away" has no such key of its own */
         print_line("%s: %s", label,
                    json_text(backup, "time")[0] == '\0' ? "none" : "age unknown");
     if ((strcmp(place, "same-disk") == 0 || strcmp(place, "unknown") == 0) &&

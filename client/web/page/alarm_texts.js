@@ -170,7 +170,7 @@ export const alarmTexts = new Map(
         .flatMap(([kind, texts]) => Object.entries(texts).map(([code, text]) => ({ code, kind, text })))
         .map(({ code, kind, text }, rank) => [code, { kind, rank, text }]));
 
-/* For a code of a newer or an older daemon. */
+/* For a code of a newer daemon. */
 export const unknownAlarm = {
     kind: "reminders", rank: alarmTexts.size,
     text: _("There is a technical notice. Show its details to your administrator."),

@@ -89,7 +89,7 @@ export const drawProblems = (problems, toolsOf = () => null) => problems.length 
         el("li", { class: tone }, drawLines(lines), toolsOf(code), technicalDetails(details))));
 
 /* Draw the reply to "explain", or nothing if all is well. */
-export function drawExplanation({ cause, cause_detail: detail = cause, own, name, chapter, dissolved, text, remedy }, link) {
+export function drawExplanation({ cause_detail: detail, own, name, chapter, dissolved, text, remedy }, link) {
     if (detail === "none") {
         return false;
     }
