@@ -23,8 +23,8 @@ void hello_turn(struct node *node);
 int64_t hello_next_ms(const struct node *node);
 /* Send a full hello that asks for the peer's hello in reply. */
 void hello_send(struct node *node, struct link *link);
-/* Process a hello. Return false if it is dropped or refused. *out_first says whether it is the first on
- * that link. */
+/* Process a hello. Return false if it is dropped or refused. *out_first says whether it is the
+ * first on that link. */
 bool hello_take(struct node *node, struct link *link, struct slice message, bool *out_first);
 /* Return the software version that a chapter last stated, or 0 if it is unknown. Only HQ
  * remembers versions across a restart. */

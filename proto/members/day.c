@@ -176,7 +176,7 @@ enum status day_supplement_read(struct slice envelope, struct slice result,
     if ((whole.shares.exists = count == 7))
         mp_read_bin_exact(&reader, whole.shares.hash, HASH_SIZE);
     whole.has_supplement = true;
-    /* A certificate without the supplement has the rates of the result, so the two must agree. */
+    /* The default certificate has the rates of the result, so the two must agree. */
     if (mp_reader_finish(&reader) != OK || (count != 7 && count != 5u + (whole.linked != 0)) ||
         (out->terms.currency[0] != '\0' && !day_rates_equal(&out->terms, &whole.terms)))
         return INVALID;

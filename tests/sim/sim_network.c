@@ -106,7 +106,7 @@ static int64_t draw_delay(int from, int to)
     return 1 + (int64_t)sim_link_random(from, to, 4);
 }
 
-/* Return a hello's stated clock and its vouching and its required bits, or 0 for any other message. */
+/* Return a hello's stated clock, vouching and required bits, or 0 for another message. */
 static uint32_t time_claims_of(struct slice message)
 {
     struct wire_hello hello;
