@@ -93,7 +93,7 @@ def check_review_and_erasure(hq, fr):
 def test_answers():
     with Federation() as f:
         hq, fr = f.hq, f.join("fr", listen=False)
-        f.join("lu", listen=False, start=False)
+        f.join("lu", listen=False).stop()
         fr.add(name="Own", email="own@example.org")
         fr.add(name="Walk", status="pending", joined="2020-02-02")
         sign_up(hq, "Ann", "fr lu")

@@ -7,7 +7,7 @@ from api import Api, api_of, new_token
 from applying import approve, becomes, linked, sign_up
 from dated import Dated
 from federation import BIN, MENDED, check, main
-from former import OLDEST, former_programs
+from former import OLDEST, former_programs, restart
 from restores import alarm, go_back, recover, save, settings
 
 
@@ -233,8 +233,7 @@ def test_applications_that_no_version_confirms():
 def test_settings_of_a_former_version_wait_for_the_operator():
     if not (former := former_programs(OLDEST)):
         return
-    with Dated() as f:
-        f.bin = former
+    with Dated().using(former) as f:
         fr = f.join("fr")
         ida = fr.add(name="Ida Graf", email="ida@example.org", expires="2031-06-21")["id"]
         save(fr)
@@ -242,6 +241,8 @@ def test_settings_of_a_former_version_wait_for_the_operator():
         fr.ctl("tiers", "set", "email=chapter")
         f.hq_has_all()
         f.pass_to("2031-06-25 12:00")
+        fr.stop()
+        restart(f.hq)
         f.bin = fr.bin = BIN
         go_back(fr)
         recover(fr)
@@ -321,8 +322,7 @@ def test_a_restored_chapter_dates_a_refusal():
 def test_an_unsubscription_from_before_the_chapters_upgrade():
     if not (former := former_programs(OLDEST)):
         return
-    with Dated() as f:
-        f.bin = former
+    with Dated().using(former) as f:
         hq, fr = f.hq, f.join("fr")
         ida = hq.add(name="Ida Graf", email="ida@example.org", mail="no", applies_to="fr")["id"]
         save(hq)
@@ -331,7 +331,7 @@ def test_an_unsubscription_from_before_the_chapters_upgrade():
         f.agree()
         hq.stop()
         fr.stop()
-        f.bin = fr.bin = BIN
+        f.bin = hq.bin = fr.bin = BIN
         fr.start().ctl("tiers", "set", "city=hq")
         go_back(hq)
         recover(hq)
