@@ -41,7 +41,7 @@ set(serial_tests "e2e_(churn|hostile_peer|parents|size)_test" e2e_strangers_test
 # The longest tests start first, so that none of them is left to run alone at the end.
 set(longest_tests store_power store_transport_line "e2e_(explain|epoch|import|operator)_test_slow"
     "e2e_(silence|long_line|idle|pg_stalls|unreachable|crash|quiet|resume|slow_status)_test"
-    e2e_hq_keys_test_slow e2e_hq_keys_recovery_test
+    e2e_hq_keys_test_slow e2e_hq_keys_recovery_test "e2e_(upgrade|upgrade_older)_test"
     "e2e_(guides|behind_proxy|demo|trust|web_year|web_member|web_federation|web_days)_test")
 
 # is_listed(name list): set "listed" to whether a pattern of that list matches the name.
