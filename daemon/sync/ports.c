@@ -34,7 +34,7 @@ void ports_on_hello(const struct node *node, struct link *link, uint32_t capabil
 {
     const char *code = node->feeds->peers[link->peer]->code;
     const bool one_port = (capabilities & WIRE_ONE_PORT) != 0;
-    /* An older peer does not say whether one port is intended. */
+    /* One port is also intended if this node's address suggests it. */
     const bool meant =
         one_port && ((capabilities & WIRE_ONE_PORT_MEANT) != 0 ||
                      trouble_second_is_expected(TROUBLE_ONE_PORT, node->self->advertise));

@@ -339,10 +339,6 @@ def back_up():
     def files():
         return sorted(glob.glob(BACKUPS + "/de/*"))
 
-    def backups():
-        """The newest backup of each day has two names."""
-        return {os.stat(file).st_ino for file in files()}
-
     def report():
         return attempt("chapterd", "host", "ctl", "de", "--json", "members", "erase", person).stdout
 
@@ -351,11 +347,11 @@ def back_up():
         older = re.sub(r".{17}\.backup", f"2020-01-0{day}.backup", files()[-1])
         run("cp", "-p", files()[-1], older)
     ctl("de", "backup")
-    assert len(backups()) == 4 and b"Soon Erased" in Path(files()[-1]).read_bytes(), files()
+    assert len(files()) == 4 and b"Soon Erased" in Path(files()[-1]).read_bytes(), files()
     wait_until(lambda: json.loads(report())["done"])
     assert files()[-1] in report()
     run("systemctl", "start", "chapterd-backup@de")
-    assert len(backups()) == 1 and b"Soon Erased" not in Path(files()[0]).read_bytes(), files()
+    assert len(files()) == 1 and b"Soon Erased" not in Path(files()[0]).read_bytes(), files()
     assert BACKUPS not in report()
 
 

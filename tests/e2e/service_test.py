@@ -258,7 +258,7 @@ def test_root_leaves_no_files_of_its_own():
         hq.run("chapterctl", "members", "add", "name=Zoé Durand")
         hq.run("chapterctl", "backup", "/var/lib/chapterd/backup")
         hq.run("chapterctl", "backup")
-        check(len(os.listdir(hq.path("backups/chapterd"))) == 2, "one backup with two names")
+        check(len(os.listdir(hq.path("backups/chapterd"))) == 1, "the backup is not in its folder")
         hq.stop()
         err = hq.run("chapterctl", "-t", "1", "status", code=3)[1]
         check("systemctl start chapterd" in err, err)
