@@ -12,8 +12,10 @@
 #define META_FORMAT META_OWN "format"
 /* This bit is set in that value while the data file has a redo log, which META_REDO names. */
 #define FORMAT_WITH_REDO (1ull << 32)
-/* All bits that are not part of the number.  The other two occur only in format 1. */
-#define FORMAT_FLAGS (7ull << 32)
+/* Format 1 also has a bit for a journal of deferred writes.  A backup has neither. */
+#define FORMAT_WITH_PENDING (FORMAT_WITH_REDO | 1ull << 33)
+/* All bits that are not part of the number.  Format 1 has a third, for range.h. */
+#define FORMAT_FLAGS (FORMAT_WITH_PENDING | 1ull << 34)
 /* the last generation allocated ("number" in the stored key) */
 #define META_GENERATION META_OWN "number"
 #define META_MARKER META_OWN "marker"      /* identifies the last run: marker.c */

@@ -154,11 +154,11 @@ static int put_number(struct store *store, MDB_txn *txn, const char *name, uint6
                &(struct slice){ bytes, sizeof bytes });
 }
 
-static uint64_t format_number(struct slice value)
+static uint64_t without_pending(struct slice format)
 {
-    struct unpacker unpacker = unpacker_of(value);
+    struct unpacker unpacker = unpacker_of(format);
 
-    return unpack_u64(&unpacker) & ~FORMAT_FLAGS;
+    return unpack_u64(&unpacker) & ~FORMAT_WITH_PENDING;
 }
 
 /* Store the format number with these bits. */
@@ -171,7 +171,7 @@ static int put_format(struct store *store, MDB_txn *txn, uint64_t bits)
     if (code != 0)
         return code == MDB_NOTFOUND ? MDB_CORRUPTED : code;
     return put_number(store, txn, META_FORMAT,
-                      format_number(slice_of(old.mv_data, old.mv_size)) | bits);
+                      without_pending(slice_of(old.mv_data, old.mv_size)) | bits);
 }
 
 static int put_name(struct store *store, MDB_txn *txn, uint64_t round)
@@ -193,7 +193,7 @@ bool redo_strip(struct slice key, struct slice *value)
     static thread_local uint8_t format[8];
 
     if (slice_is_text(key, META_FORMAT)) {
-        pack_u64(&(struct packer){ format }, format_number(*value));
+        pack_u64(&(struct packer){ format }, without_pending(*value));
         *value = slice_of(format, sizeof format);
     }
     return !slice_equal(key, slice_of_text(META_REDO)) &&
@@ -205,7 +205,7 @@ bool redo_is_stripped(struct slice key, struct slice value)
     struct unpacker unpacker = unpacker_of(value);
 
     if (slice_is_text(key, META_FORMAT))
-        return (unpack_u64(&unpacker) & FORMAT_WITH_REDO) == 0;
+        return (unpack_u64(&unpacker) & FORMAT_WITH_PENDING) == 0;
     return redo_strip(key, &value);
 }
 
