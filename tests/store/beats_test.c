@@ -75,7 +75,9 @@ static void a_hello_has_the_newest(void **state)
     struct hq *hq = *state;
 
     assert_int_equal(hand_over(hq, "hq", &fr.key), 0);
-    hello_send(hq->node, &(struct link){ .handle = NODE_LINK });
+    hello_send(hq->node, &(struct link){ .handle = NODE_LINK,
+                                         .greeted = true,
+                                         .summary.peer_flags = WIRE_NEEDS_BEATS });
     assert_int_equal(feed->replica.beat.counter, 2);
 }
 

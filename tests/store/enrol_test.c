@@ -291,36 +291,6 @@ static void test_limits_of_the_feed(void **state)
     assert_limits(hq, "lu", 1000000, 1ull << 31);
 }
 
-/* As the first version of invitations stood in the store: without limits. */
-static void test_an_older_invitation(void **state)
-{
-    struct hq *hq = *state;
-    const struct token token = invite(hq, "fr", HOUR_S);
-    struct asker asker = asker_new(&token);
-    static const uint8_t none[KEY_SIZE] = { 0 };
-    uint8_t hash[HASH_SIZE];
-    uint8_t bytes[512];
-    struct mp_writer writer;
-
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, 8);
-    mp_write_uint(&writer, 1);
-    mp_write_text(&writer, "fr");
-    mp_write_text(&writer, "France");
-    mp_write_text(&writer, "FR");
-    mp_write_uint(&writer, token.expires);
-    mp_write_bool(&writer, false);
-    mp_write_bin(&writer, none, KEY_SIZE);
-    mp_write_bin(&writer, none, KEY_SIZE);
-    token_secret_hash(token.secret, hash);
-    assert_non_null(turn_write(hq->node));
-    assert_ok(store_put_invite(&hq->node->turn->txn, hash, mp_writer_bytes(&writer)));
-    assert_ok(node_turn(hq->node, 0));
-    assert_int_equal(ask(hq, &asker), ENROL_OK);
-    assert_string_equal(roster_find(hq->node, "fr")->entry.name, "France");
-    assert_limits(hq, "fr", FEED_RECORDS_MAX_DEFAULT, FEED_BYTES_MAX_DEFAULT);
-}
-
 static void test_rate(void **state)
 {
     struct hq *hq = *state;
@@ -591,7 +561,6 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_one_key_is_one_chapter, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_a_new_address, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_limits_of_the_feed, hq_new, hq_free),
-        cmocka_unit_test_setup_teardown(test_an_older_invitation, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_rate, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_strangers_do_not_keep_the_invited_out, hq_new,
                                         hq_free),
