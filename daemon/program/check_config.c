@@ -78,10 +78,14 @@ int command_check_config(int argc, char **argv)
     if (config.settings.proxy_credentials_text[0] != '\0' &&
         !check_credentials(&config.settings, dir))
         return COMMAND_FAILED;
-    if (config.settings.file_grace != 0)
-        command_note("%s:%zu: " FILE_GRACE_ERROR ". The daemon starts with that line only if "
-                     "an upgrade carries its value into the membership year, or has done so.",
-                     config.path, config.settings.file_grace_line);
+    if (config.settings.file_grace != 0) {
+        command_error("%s:%zu: " FILE_GRACE_ERROR, config.path,
+                      config.settings.file_grace_line);
+        command_remedy(
+            "after an upgrade, start the daemon once, which keeps the value. Then "
+            "delete that line. chapterctl members year shows and sets the grace period");
+        return COMMAND_FAILED;
+    }
     settings_print(stdout, &config.settings);
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }

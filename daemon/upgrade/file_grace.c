@@ -7,16 +7,26 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-enum status file_grace_carry(struct node *node)
+#define AWAITED UINT64_MAX /* in META_FILE_GRACE: no value has been carried yet */
+
+enum status file_grace_await(struct node *node)
 {
-    struct store_txn *txn = &node->turn->txn;
-    const uint64_t value = node->self->config.file_grace;
+    return store_put_meta_uint(&node->turn->txn, META_FILE_GRACE, AWAITED);
+}
 
-    if (value == 0)
-        return OK;
-    const enum status status = store_put_meta_uint(txn, META_FILE_GRACE, value);
+static enum status carry_if_awaited(struct store *store, unsigned value)
+{
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    uint64_t carried = 0;
+    enum status status;
 
-    return status == OK ? store_put_meta_uint(txn, META_CARRIED_GRACE, value) : status;
+    if ((status = store_begin_write(store, &txn)) != OK ||
+        (status = store_get_meta_uint(&txn, META_FILE_GRACE, &carried)) != OK ||
+        carried != AWAITED ||
+        (status = store_put_meta_uint(&txn, META_FILE_GRACE, value)) != OK ||
+        (status = store_put_meta_uint(&txn, META_CARRIED_GRACE, value)) != OK)
+        return status;
+    return store_commit_turn(&txn);
 }
 
 enum status file_grace_compare(struct store *store, unsigned value)
@@ -30,16 +40,18 @@ enum status file_grace_compare(struct store *store, unsigned value)
         (status = store_get_format(&txn, &format)) != OK ||
         (status = store_get_meta_uint(&txn, META_FILE_GRACE, &carried)) != OK)
         return status;
-    return format == 1 || value == carried ? OK : REFUSED;
+    return format == 1 || carried == AWAITED || carried == value ? OK : REFUSED;
 }
 
-enum status file_grace_check(struct node *node)
+enum status file_grace_carry(struct node *node)
 {
-    if (node->self->config.file_grace == 0)
-        return OK;
-    const enum status status =
-        file_grace_compare(node->turn->store, node->self->config.file_grace);
+    const unsigned value = node->self->config.file_grace;
+    enum status status;
 
+    if (value == 0)
+        return OK;
+    if ((status = carry_if_awaited(node->turn->store, value)) == OK)
+        status = file_grace_compare(node->turn->store, value);
     if (status == REFUSED)
         log_event(LOG_ERROR, "event=start_failed error=\"%s\" remedy=\"%s\"", FILE_GRACE_ERROR,
                   FILE_GRACE_REMEDY);

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* file_grace.h - Carry the line lapse_after_days of chapterd.conf into the membership year.
  *
- * The daemon cannot rewrite that file, so the line may outlast the conversion.  It is harmless
- * while it has the value that was carried.  Any other value is refused, because members would
- * lapse without the grace period that the operator has written there. */
+ * A converted store takes the first value that it finds at a start, because after a restore the
+ * file may come back later than the store.  The daemon cannot rewrite the file, so the line may
+ * stay while it has that value.  Any other value is refused, because members would lapse
+ * without the grace period that the operator has written there. */
 #ifndef CHAPTERD_UPGRADE_FILE_GRACE_H
 #define CHAPTERD_UPGRADE_FILE_GRACE_H
 
@@ -19,10 +20,10 @@ struct node;
 struct store;
 
 /* This is a step of the conversion (steps.h). */
-enum status file_grace_carry(struct node *node) MUST_CHECK;
+enum status file_grace_await(struct node *node) MUST_CHECK;
 /* Return REFUSED unless this store has carried the value, or will.  `value` is 1 + the days. */
 enum status file_grace_compare(struct store *store, unsigned value) MUST_CHECK;
-/* Do that at each start for the node's configuration, and log the result. */
-enum status file_grace_check(struct node *node) MUST_CHECK;
+/* At each start, carry or compare the value in the node's configuration, and log the result. */
+enum status file_grace_carry(struct node *node) MUST_CHECK;
 
 #endif

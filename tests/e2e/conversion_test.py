@@ -150,10 +150,26 @@ def check_the_line_stays_harmless(node):
     configure(node, "# a comment\nlapse_after_days = 60\n")
     code, out, error = node.ctl("config", "reload", check=False)
     check(code != 0 and MOVED in out + error, out + error)
+    code, _, error = node.federation.using(BIN).daemon("check-config", "--dir", node.dir,
+                                                       check=False)
+    check(code == 1 and "chapterd.conf:2: " + MOVED in error, error)
     check(MOVED in refusal(node), "the start does not say why")
     check(MOVED in node.ctl("doctor", check=False, advises=False)[1], "doctor does not say why")
     configure(node, "lapse_after_days = 30\n")
     restart(node)
+
+
+def test_the_file_comes_back_after_the_store():
+    """That happens after a restore, because a backup lacks the file."""
+    if (former := former_programs()) is None:
+        return
+    with Federation().using(former) as f:
+        restart(f.hq)
+        equal(grace(f.hq), (None, None))
+        for text in "lapse_after_days = 45\n", "":
+            configure(f.hq, text)
+            restart(f.hq)
+            equal(grace(f.hq), (45, "own"))
 
 
 def test_a_new_node_refuses_the_line():
@@ -166,4 +182,4 @@ def test_a_new_node_refuses_the_line():
 
 if __name__ == "__main__":
     main(test_the_way_back_is_a_backup, test_a_full_disk, test_the_grace_period_moves_into_the_year,
-         test_a_new_node_refuses_the_line)
+         test_the_file_comes_back_after_the_store, test_a_new_node_refuses_the_line)
