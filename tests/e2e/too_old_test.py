@@ -109,6 +109,8 @@ def test_a_chapter_tells_of_old_peers():
             equal(refused(fr, LACKS[3])["level"], "warning")
             fr.add(name="Meanwhile")
             check_told(fr, "hq")
+            said = " ".join(fr.ctl("doctor", check=False)[1].split())
+            check("1 with an older one" in said, said)
             check_told(fr, "hq", about="fr")
         f.hq.start()
         f.agree(nodes=[f.hq, fr])

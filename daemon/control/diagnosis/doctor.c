@@ -432,7 +432,7 @@ static void look_versions(struct diagnosis *diagnosis)
     for (uint32_t i = 0; i < node->feeds->replica.peer_count; i++) {
         const uint32_t software = node->links->contacts[i].software;
 
-        if (!node->feeds->peers[i]->up)
+        if (!node->feeds->peers[i]->up && links_peer_lacks(node, i) == NULL)
             continue;
         same += software == CHAPTERD_VERSION_NUMBER;
         older += software < CHAPTERD_VERSION_NUMBER;

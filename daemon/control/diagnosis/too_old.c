@@ -26,7 +26,7 @@ bool too_old_find(const struct node *node, const char *code, struct finding *out
     if (software != 0)
         finding_adds(out, " (version %s)", value_version(software, version));
     return finding_is(out, CAUSE_TOO_OLD,
-                      " does not support %s. No data is lost, and syncing resumes by itself "
-                      "after an upgrade.",
+                      " is too old to support %s. No data is lost, and syncing resumes by "
+                      "itself after an upgrade.",
                       lacks);
 }
