@@ -47,6 +47,14 @@ static bool lapses_must_wait(struct node *node, int32_t today)
            day_start_lapse_date(node, today) != today;
 }
 
+/* The timer stands still while the machine sleeps. */
+static bool has_missed_midnight(struct node *node)
+{
+    const int32_t date = node->daily->date;
+
+    return date != 0 && clock_wall_ms() / DAY_MS > date && today_trusted(node) > date;
+}
+
 void daily_turn(struct node *node)
 {
     const int64_t now = turn_now(node);
@@ -64,12 +72,13 @@ void daily_turn(struct node *node)
         node->daily->lapses_waiting = false;
         node->daily->at_ms = now;
     }
-    if (now < node->daily->at_ms)
+    if (now < node->daily->at_ms && !has_missed_midnight(node))
         return;
     if ((today = today_trusted(node)) == 0) {
         node->daily->at_ms = now + DOUBT_RETRY_MS;
         return;
     }
+    node->daily->date = today;
     node->daily->at_ms = now + DAILY_RETRY_MS;
     if (purge_daily(node, today) != OK || !history_expiry_prune(node, today_trusted_s(node)) ||
         signing_ready(node, &error, &remedy) != OK)

@@ -17,6 +17,7 @@ struct node;
 struct daily {
     int64_t at_ms;
     unsigned steps;      /* today_steps() when the clock was last trusted */
+    int32_t date;        /* of the last run; 0: none */
     bool lapses_waiting; /* the last run could not make today's lapses */
 };
 

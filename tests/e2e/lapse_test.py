@@ -126,6 +126,14 @@ def test_past_dates_that_the_chapter_keeps_to_itself_wait():
         equal(figures(f.signed(JULY), "fr"), (9, 9))
 
 
+def test_members_lapse_when_the_machine_wakes_up():
+    with Dated() as f:
+        ids = fill(f.hq, (1, "2031-06-22"), (9, None))
+        f.await_daily_work()
+        f.pass_to("2031-06-25 08:00")
+        f.hurry_until(lambda: having(f.hq, "lapsed") == {ids[0]}, HEARD, "the lapse")
+
+
 def test_a_grace_period():
     with Dated() as f:
         fr = f.join("fr")
@@ -245,7 +253,8 @@ def test_a_clock_years_ahead_counts_nothing():
 if __name__ == "__main__":
     main(test_an_outage_changes_no_tally, test_the_first_edit_waits_for_the_lapses,
          test_past_dates_entered_together_wait,
-         test_past_dates_that_the_chapter_keeps_to_itself_wait, test_a_grace_period,
+         test_past_dates_that_the_chapter_keeps_to_itself_wait,
+         test_members_lapse_when_the_machine_wakes_up, test_a_grace_period,
          test_lapses_are_undone_when_the_clock_is_set_back,
          test_lapses_are_undone_when_hq_denies_the_date,
          test_an_early_draft_is_not_signed_once_its_date_has_come,
