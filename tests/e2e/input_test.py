@@ -466,7 +466,7 @@ def test_a_database_of_a_newer_format():
         path = os.path.join(f.hq.dir, "db", "data.mdb")
         with open(path, "rb") as file:
             content = file.read()
-        old, new = b"format" + bytes(7) + b"\x01", b"format" + bytes(7) + b"\x02"
+        old, new = b"format" + bytes(7) + b"\x02", b"format" + bytes(7) + b"\x03"
         check(old in content, "the format's row was not found: has the store changed?")
         with open(path, "wb") as file:
             file.write(content.replace(old, new))
