@@ -4,6 +4,9 @@
 # cmocka 2 deprecates assert_in_range(), but cmocka 1 lacks its successors.
 add_compile_definitions(CMOCKA_DISABLE_DEPRECATION_WARNINGS)
 
+set(CHAPTERD_TEST_LINKER DEFAULT CACHE STRING "The CMAKE_LINKER_TYPE of the test programs")
+set(CMAKE_LINKER_TYPE ${CHAPTERD_TEST_LINKER})
+
 # Instrumented programs are slower, so the Python tests multiply their timeouts by "slowness".
 set(instrumented FALSE)
 set(slowness 1)

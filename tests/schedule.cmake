@@ -18,7 +18,7 @@ set(unsanitized_tests style samples "unit_(checker|pages|reader)" ".*bench"
 
 # With sanitizers, .ci/run runs the tests in C that are not slow, and these.  They bring data from a
 # file, a client or a peer to a parser.  --full adds the others.
-set(sanitized_tests "fuzz_.*" "released.*" golden_cli
+set(sanitized_tests "fuzz_.*" released "released_(erasure|members)" golden_cli
     "e2e_(hostile|strangers|input|packed|faults|epoch|resume|behind_proxy|feeds|redo)_test"
     "e2e_(import|import_header|import_languages|import_steps|text_files)_test"
     "e2e_(workbook|spreadsheet|source|config|library|metrics|pg|backups)_test"
