@@ -358,7 +358,7 @@ static void test_utf8(void **state)
 
     (void)state;
     for (uint32_t i = 0; i < 0x1000000; i += i < 0x10000 ? 1 : 7) {
-        const uint8_t at[3] = { (uint8_t)(i & 0xff), (uint8_t)(i >> 8 & 0xff),
+        const uint8_t at[4] = { (uint8_t)(i & 0xff), (uint8_t)(i >> 8 & 0xff),
                                 (uint8_t)(i >> 16) };
 
         for (size_t size = 1; size <= 3; size++)
