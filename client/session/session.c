@@ -368,7 +368,7 @@ static enum exit_code check_age(const struct session *session, const char *comma
         const char *command, *key;
     } needs[] = { { "counts", "revoked_rows" },
                   { "keys.show", "backup_key" },
-                  { "members.status_rule", "edit_notes" },
+                  { "members.status_rule", "edit_base" },
                   { "status", "members" } };
 
     for (size_t i = 0; i < COUNT_OF(needs); i++) {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* edit_notes.c - Make the notes of gate/edit_notes.h from the history.
+/* edit_notes.c - Make the notes of gate/base_notes.h from those of 1.9.0, or the history.
  *
  * An entry holds only the version before its change, so the history is sorted by member.  The
  * member's next entry, or else the member, has the version after it. */
-#include "daemon/gate/edit_notes.h"
+#include "daemon/gate/base_notes.h"
 #include "daemon/members/authors.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
@@ -92,7 +92,7 @@ static enum status read_step(struct store_txn *txn, const struct step *step,
 }
 
 /* `next` is the member's following step, or NULL.  A member who has gone gets no note.
- * Noting the edits up to `noted_s` again would cancel the agreements with them. */
+ * The edits up to `noted_s` are noted already. */
 static enum status note_step(struct node *node, const struct step *step,
                              const struct step *next, uint64_t noted_s)
 {
@@ -106,19 +106,20 @@ static enum status note_step(struct node *node, const struct step *step,
     if ((status = read_step(txn, step, &edit, &time_s)) != OK ||
         (next != NULL && (status = read_step(txn, next, &later, &later_s)) != OK))
         return status;
-    return time_s > noted_s ? edit_notes_add(txn, step->id, edit.before, later.before, time_s)
-                            : OK;
+    return time_s > noted_s
+               ? base_notes_add_edit(txn, step->id, edit.before, later.before, time_s)
+               : OK;
 }
 
 static uint64_t last_noted_s(struct store_txn *txn, const uint8_t id[ID_SIZE])
 {
-    struct replaced note;
+    struct base note;
 
-    replaced_read(id, edit_notes_get(txn, id), &note);
+    base_read(id, base_notes_get(txn, id), &note);
     return note.edited_s;
 }
 
-static enum status read_history(struct node *node)
+enum status upgrade_edit_notes(struct node *node)
 {
     CLEANUP(steps_done) struct steps steps = { 0 };
     enum status status = find_steps(&node->turn->txn, &steps);
@@ -138,8 +139,33 @@ static enum status read_history(struct node *node)
     return status;
 }
 
+/* Version 1.9.0 wrote [edited_s, status_s, entry, ...].  An entry has a hash of the field in 29
+ * bits, a kind in 2 bits, and a hash of a value in 32 bits.  Kind 0 is a former value. */
+static enum status convert_note(struct store_txn *txn, const uint8_t id[ID_SIZE])
+{
+    struct mp_reader reader;
+    struct base note;
+
+    mp_reader_init(&reader, base_notes_get(txn, id));
+    base_read(id, SLICE_NONE, &note);
+    const size_t size = mp_read_array(&reader, SIZE_MAX);
+
+    for (size_t i = 0; i < size && reader.status == OK; i++) {
+        const uint64_t entry = mp_read_uint(&reader, INT64_MAX);
+
+        if (i == 0)
+            note.edited_s = (uint32_t)entry;
+        else if (i > 1 && (entry >> 32 & 3) == 0)
+            base_append_former(&note, (struct base_former){
+                                          .field = (uint32_t)(entry >> 34),
+                                          .value = (uint32_t)entry,
+                                          .until_ms = note.edited_s * UINT64_C(1000) + 999 });
+    }
+    return base_notes_store(txn, id, &note);
+}
+
 /* An older version does not delete the note of a member whom it removes or erases. */
-static enum status drop_orphans(struct node *node)
+enum status upgrade_note_form(struct node *node)
 {
     struct store_txn *txn = &node->turn->txn;
     struct slice values[TIERS_ALL];
@@ -147,14 +173,8 @@ static enum status drop_orphans(struct node *node)
     enum status status = OK;
 
     while (status == OK && (status = store_next_edit_note(txn, id)) == OK)
-        if (!typed_records_get_member(node, id, values))
-            status = store_put_edit_note(txn, id, SLICE_NONE);
+        status = typed_records_get_member(node, id, values)
+                     ? convert_note(txn, id)
+                     : store_put_edit_note(txn, id, SLICE_NONE);
     return status == NOT_FOUND ? OK : status;
-}
-
-enum status upgrade_edit_notes(struct node *node)
-{
-    const enum status status = drop_orphans(node);
-
-    return status == OK ? read_history(node) : status;
 }

@@ -10,6 +10,9 @@
 
 struct node;
 
+/* This comes before upgrade_edit_notes(). */
+enum status upgrade_note_form(struct node *node) MUST_CHECK;
+
 /* upgrade.c calls these only if the store lacks their result. */
 enum status upgrade_counters(struct node *node) MUST_CHECK;
 enum status upgrade_edit_notes(struct node *node) MUST_CHECK;

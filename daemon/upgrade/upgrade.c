@@ -55,6 +55,7 @@ static enum status convert(struct node *node)
     if ((status = store_begin_write(node->turn->store, txn)) != OK ||
         (status = store_get_meta_uint(txn, META_BOOT, &boot)) != OK ||
         (status = choose_mirror_name(node, boot)) != OK ||
+        (status = upgrade_note_form(node)) != OK ||
         (status = run_marked(node, META_EDITS_BOOT, boot, upgrade_edit_notes)) != OK ||
         (status = run_marked(node, META_MERGES_BOOT, boot, upgrade_merge_notes)) != OK ||
         (status = run_marked(node, META_ORIGINS_READ, 1, upgrade_origins)) != OK ||

@@ -2,6 +2,9 @@
 /* consent.c - Plan a change of nothing but the field "mail". */
 #include "client/import/plan/consent.h"
 
+#include "client/import/apply/bases.h"
+#include "client/import/plan/cell_notices.h"
+#include "client/import/plan/cells.h"
 #include "proto/members/mirrored.h"
 #include "proto/members/person.h"
 
@@ -15,7 +18,7 @@ static size_t unsubscribes(const struct import *import, const struct csv_row *ro
 }
 
 /* Replace the plan by the unsubscription of this member. */
-static enum status plan_for(struct import *import, uint64_t number,
+static enum status plan_for(struct import *import, const struct csv_row *row, uint64_t number,
                             struct import_member *out_member)
 {
     const size_t mail = import->columns.mail;
@@ -26,7 +29,7 @@ static enum status plan_for(struct import *import, uint64_t number,
         return status;
     existing_values(out_member, &import->columns, import->values);
     plan_only_unsubscribe(plan, mail, import->values[mail]);
-    plan->change_count = !mail_is_refused(import->values[mail]);
+    plan->change_count = cells_judge_refusal(import, row, out_member);
     plan->action = plan->change_count == 0 ? PLAN_SAME : PLAN_CHANGE;
     return OK;
 }
@@ -42,7 +45,7 @@ enum status consent_match_nameless(struct import *import, const struct csv_row *
         return OK;
     verdict->result = MATCH_MEMBER;
     verdict->number = verdict->candidate;
-    return plan_for(import, verdict->number, out_member);
+    return plan_for(import, row, verdict->number, out_member);
 }
 
 enum status consent_keep_from_rejected(struct import *import, const struct csv_row *row,
@@ -58,7 +61,10 @@ enum status consent_keep_from_rejected(struct import *import, const struct csv_r
         (!verdict->same_mailbox && (import->mode == PLAN_LEAVE || import->suspended ||
                                     row->count > import->columns.count)))
         return OK;
-    if ((status = plan_for(import, number, &member)) != OK || import->plan.action == PLAN_SAME)
+    if ((status = plan_for(import, row, number, &member)) != OK ||
+        (status = bases_note_row(import, row, &member)) != OK ||
+        (status = cell_notices_add(import, row->line, &member)) != OK ||
+        import->plan.action == PLAN_SAME)
         return status;
     notices_add(
         &import->notices, row->line, "mail", "unsubscribed",

@@ -1,0 +1,297 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* cells.c - Translate between a planned row and struct three_way. */
+#include "client/import/plan/cells.h"
+
+#include <sodium.h>
+#include <string.h>
+#include <sys/param.h>
+#include <time.h>
+
+#include "client/csv/reader.h"
+#include "client/import/interpret/row_status.h"
+#include "client/import/match/recency.h"
+#include "client/import/questions/known_lists.h"
+#include "client/import/settings.h"
+#include "proto/members/life.h"
+#include "proto/members/person.h"
+
+bool cells_are_judged(const struct import *import)
+{
+    return import->mode != PLAN_MIRROR;
+}
+
+void cells_begin(struct import *import)
+{
+    const struct import_settings *settings = import->settings;
+    const bool is_source = settings->earlier.keys != NULL;
+    const char *slash = strrchr(import->path, '/');
+    struct import_cells *cells = &import->cells;
+    struct three_way *row = &cells->row;
+    char list[SHEET_KIND_SIZE] = "source"; /* a node has only one, whatever its columns are */
+    /* Members whom only HQ has entered are not expected in the chapter's own list. */
+    const uint64_t active = import->members.active_count + import->counts.absent;
+    const uint64_t sent = MIN(import->members.sent_count, active);
+
+    if (!is_source)
+        known_lists_kind(csv_reader_header(import->reader), COLUMN_NONE, list);
+    row->list = base_key(slice_of_text(list));
+    /* Before a source's first run, the same list may have been imported by hand. */
+    if (cells->former_list[0] != '\0' && (!is_source || settings->earlier.header[0] == '\0'))
+        row->former_list = base_key(slice_of_text(cells->former_list));
+    if (!settings->undated)
+        cells->saved_s = (uint32_t)MIN(import->input.state.st_mtime, time(NULL));
+    row->salt = randombytes_random();
+    row->seen_ms = settings->previewed_ms;
+    row->today = import->today;
+    row->file = slice_of_text(is_source ? "source" : slash == NULL ? import->path : slash + 1);
+    row->is_short = !is_source && values_row_count(import->row_values) * 2 < active - sent;
+    row->is_roll = import->lapse;
+    row->accepts_kept = settings->replaces_edits ||
+                        questions_accepted(&import->questions, import->map, REVERTS_EDIT);
+    row->accepts_waiting =
+        row->accepts_kept || questions_accepted(&import->questions, import->map, CHANGES_WAIT);
+}
+
+void cells_next_row(struct import *import)
+{
+    struct import_cells *cells = &import->cells;
+
+    cells->row.count = cells->note.count = cells->note.former_count = 0;
+    cells->row.salt += 0x9e3779b9; /* any odd step gives each row its own */
+    cells->row.saved_s = cells->saved_s;
+    cells->row.read_ms = 0;
+    cells->row.is_current = false;
+    import->plan.base = SLICE_NONE;
+    import->plan.drops_life = import->plan.stays_unsubscribed = false;
+}
+
+/* --- the cells ---------------------------------------------------------------------------- */
+
+size_t cells_source(const struct import *import, size_t column)
+{
+    return import->columns.column[column].classes != NULL
+               ? values_reading(import->row_values)->class_at
+               : values_source(import->row_values, column);
+}
+
+/* Cells are compared as they are understood, so that a new format is no change. */
+static struct slice value_of(const struct import *import, const struct csv_row *row,
+                             size_t column)
+{
+    const struct slice cell = columns_cell(row, column);
+
+    if (column == import->columns.status && cell.size == 0 && import->plan.status_as_new)
+        return slice_of_text("active");
+    if (column == import->columns.expires && import->plan.for_life)
+        return slice_of_text(LIFE_WORD);
+    return import->columns.column[column].classes != NULL && slice_is_text(cell, MAP_NONE)
+               ? SLICE_NONE
+               : cell;
+}
+
+/* A second payment is a change, even if it gives the same end date. */
+static int32_t paid_on(const struct import *import)
+{
+    const size_t at = values_find(import->row_values, HOLDS_PAID_ON);
+    int32_t day;
+
+    if (at == COLUMN_NONE || import->plan.for_life)
+        return 0;
+    const struct date_rules rules =
+        date_columns_rules(values_status_columns(import->row_values)->dates, at);
+
+    return date_days(columns_cell(import->file_row, at), &rules, &day) ? day : 0;
+}
+
+/* The status, the end date and the consent have their own questions. */
+static bool is_emptied(const struct import *import, const struct csv_row *row, size_t at)
+{
+    const struct import_columns *columns = &import->columns;
+    const struct import_column *column = &columns->column[at];
+
+    /* A row without a name, such as an unsubscription, leaves its other cells empty too. */
+    if (import->mode != PLAN_UPDATE || at >= row->count || row->cells[at].size > 0 ||
+        import->values[at].size == 0 || column->fill_only || at == columns->status ||
+        at == columns->expires || at == columns->mail || column->chapters != NULL ||
+        columns_cell(row, columns->name).size == 0)
+        return false;
+    return !(strcmp(column->name, "kind") == 0 &&
+             member_kind_of(import->values[at]) == KIND_INDIVIDUAL) &&
+           columns_cell(import->file_row, cells_source(import, at)).size == 0;
+}
+
+static void read_row(struct import *import, const struct csv_row *row, bool known)
+{
+    const struct import_columns *columns = &import->columns;
+    struct import_cells *cells = &import->cells;
+    struct three_way_field *fields = cells->row.fields;
+
+    fields[THREE_WAY_STATUS] = (struct three_way_field){ .name = slice_of_text("status"),
+                                                         .stored = import->plan.stored.status,
+                                                         .unnoted = true };
+    fields[THREE_WAY_END] = (struct three_way_field){ .name = slice_of_text("expires"),
+                                                      .stored = import->plan.stored.expires,
+                                                      .unnoted = !import->plan.drops_life };
+    cells->columns[THREE_WAY_STATUS] = cells->columns[THREE_WAY_END] = COLUMN_NONE;
+    cells->row.count = THREE_WAY_OTHERS;
+    for (size_t i = 0; i < columns->count; i++) {
+        const struct import_column *column = &columns->column[i];
+
+        if (column->role != COLUMN_FIELD || column->for_new)
+            continue;
+        const struct plan_change *change = known ? plan_change_of(&import->plan, i) : NULL;
+        const size_t at = i == columns->status    ? THREE_WAY_STATUS
+                          : i == columns->expires ? THREE_WAY_END
+                                                  : cells->row.count++;
+        struct three_way_field *field = &fields[at];
+
+        cells->columns[at] = i;
+        *field = (struct three_way_field){ .name = slice_of_text(column->name),
+                                           .value = value_of(import, row, i),
+                                           .stored = known ? import->values[i] : SLICE_NONE,
+                                           .emptied = known && is_emptied(import, row, i) };
+        /* The plan also shows a status that only follows from the end date. */
+        field->changes = change != NULL && !slice_equal(field->value, field->stored) &&
+                         (at != THREE_WAY_STATUS || field->value.size > 0);
+        field->is_custom =
+            column->rule == NULL && column->classes == NULL && column->chapters == NULL;
+        field->unnoted = known && change == NULL && !slice_equal(field->value, field->stored) &&
+                         (import->mode != PLAN_UPDATE ||
+                          (column->classes != NULL && import->plan.unknown_class));
+    }
+    if (import->plan.drops_life)
+        fields[THREE_WAY_END].stored = slice_of_text(LIFE_WORD);
+    if (!known)
+        fields[THREE_WAY_STATUS].value = columns_cell(row, columns->status);
+    /* "Never" is no empty cell. */
+    fields[THREE_WAY_END].paid_on = fields[THREE_WAY_END].value.size > 0
+                                        ? paid_on(import)
+                                        : values_never_expires(import->row_values);
+}
+
+void cells_read_new(struct import *import, const struct csv_row *row)
+{
+    read_row(import, row, false);
+}
+
+/* Return when an export was made, or 0.  Beside "seq", "updated" is the member's own time. */
+static int64_t exported_s(const struct import *import, const struct csv_row *row)
+{
+    const size_t updated = columns_place(&import->columns, "updated");
+
+    if (updated == COLUMN_NONE || columns_place(&import->columns, "seq") != COLUMN_NONE)
+        return 0;
+    return recency_seconds(columns_cell(row, updated), DATES_UNDECIDED);
+}
+
+static void read_note(struct import *import, const struct csv_row *row,
+                      const struct import_member *member)
+{
+    struct import_cells *cells = &import->cells;
+
+    existing_note(member, &cells->note);
+    cells->row.is_export = columns_cell(row, import->columns.id).size > 0;
+    const int64_t read_s = cells->row.is_export ? exported_s(import, row) : 0;
+
+    cells->row.number = row->line;
+    cells->row.recovered = member->recovered;
+    if (read_s <= 0)
+        return;
+    cells->row.read_ms = (uint64_t)read_s * 1000;
+    cells->row.saved_s = (uint32_t)read_s;
+    cells->row.is_current =
+        cells->row.read_ms > base_changed_ms(&cells->note, SLICE_NONE) &&
+        read_s >= recency_seconds(existing_text(member, "updated"), DATES_UNDECIDED);
+}
+
+void cells_prepare(struct import *import, const struct csv_row *row,
+                   const struct import_member *member)
+{
+    const struct row_status *says = values_row_status(import->row_values);
+    struct import_cells *cells = &import->cells;
+    struct plan *plan = &import->plan;
+
+    if (!cells_are_judged(import))
+        return;
+    read_note(import, row, member);
+    const struct base_cell *end =
+        three_way_base(&cells->note, &cells->row, slice_of_text("expires"));
+
+    plan->drops_life =
+        import->mode == PLAN_UPDATE && life_is(plan->stored.expires) && end != NULL &&
+        end->said == base_hash(end->salt, plan->stored.expires) &&
+        says->life_said == LIFE_UNSAID && says->status != MEMBER_SUSPENDED &&
+        !cells->row.is_export && (end->had == 0 || end->had == end->said) &&
+        (cells->row.saved_s == 0 || cells->row.saved_s >= end->saved_s) &&
+        (!cells->row.is_short || columns_cell(row, import->columns.expires).size > 0);
+    if (!plan->drops_life)
+        return;
+    plan->stored.expires = SLICE_NONE;
+    if (import->columns.expires != COLUMN_NONE)
+        import->values[import->columns.expires] = SLICE_NONE;
+}
+
+/* Add a change that no cell gives by itself. */
+static void add_change(struct plan *plan, size_t column, struct slice old, struct slice text)
+{
+    plan->action = PLAN_CHANGE;
+    if (column != COLUMN_NONE && plan_change_of(plan, column) == NULL)
+        plan->changes[plan->change_count++] = (struct plan_change){ column, old, text };
+}
+
+void cells_judge(struct import *import, const struct csv_row *row)
+{
+    struct import_cells *cells = &import->cells;
+    const struct three_way_field *fields = cells->row.fields;
+    struct plan *plan = &import->plan;
+    bool again = false;
+
+    if (!cells_are_judged(import) || plan->action == PLAN_REJECT)
+        return;
+    read_row(import, row, true);
+    cells->row.is_current |= plan->enters;
+    cells->row.leaves = values_row_status(import->row_values)->leaves;
+    three_way_judge(&cells->note, &cells->row);
+    if (plan->drops_life && fields[THREE_WAY_END].verdict > CELL_APPLIES) {
+        plan->drops_life = false;
+        plan->stored.expires = import->values[import->columns.expires] =
+            slice_of_text(LIFE_WORD);
+    }
+    for (size_t i = 0; i < cells->row.count; i++)
+        if (fields[i].verdict > CELL_APPLIES && cells->columns[i] != COLUMN_NONE)
+            again = plan->repeats[cells->columns[i]] = true;
+    if (again)
+        plan_row(&import->columns, import->mode, row, import->values, plan);
+    for (size_t i = 0; i < cells->row.count; i++) {
+        if (fields[i].verdict != CELL_APPLIES || fields[i].changes)
+            continue;
+        add_change(plan, cells->columns[i], fields[i].stored, fields[i].value);
+        plan->status = i == THREE_WAY_STATUS ? fields[i].value : plan->status;
+    }
+    if (plan->drops_life)
+        add_change(plan, import->columns.expires, slice_of_text(LIFE_WORD), SLICE_NONE);
+}
+
+bool cells_judge_refusal(struct import *import, const struct csv_row *row,
+                         const struct import_member *member)
+{
+    const size_t mail = import->columns.mail;
+    const bool changes = !mail_is_refused(import->values[mail]);
+    struct import_cells *cells = &import->cells;
+    struct three_way_field *fields = cells->row.fields;
+
+    if (!cells_are_judged(import))
+        return changes;
+    read_note(import, row, member);
+    fields[THREE_WAY_STATUS] = fields[THREE_WAY_END] =
+        (struct three_way_field){ .unnoted = true };
+    fields[THREE_WAY_OTHERS] = (struct three_way_field){ .name = slice_of_text("mail"),
+                                                         .value = slice_of_text("no"),
+                                                         .stored = import->values[mail],
+                                                         .changes = changes };
+    cells->columns[THREE_WAY_STATUS] = cells->columns[THREE_WAY_END] = COLUMN_NONE;
+    cells->columns[THREE_WAY_OTHERS] = mail;
+    cells->row.count = THREE_WAY_OTHERS + 1;
+    three_way_judge(&cells->note, &cells->row);
+    return fields[THREE_WAY_OTHERS].verdict == CELL_APPLIES;
+}
