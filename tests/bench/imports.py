@@ -70,7 +70,7 @@ def run(programs: list[str], lists: list[str], count: int) -> dict[str, list[flo
                  for node in nodes]
         figures["The edits"] = [seconds_of(step, node) for step, node in zip(edits, nodes)]
         renewal = importing(lists[2], "changed", count)
-        figures["All renewed, with stale cells"] = [seconds_of(renewal, node) for node in nodes]
+        figures["All renewed, after the edits"] = [seconds_of(renewal, node) for node in nodes]
         return figures
 
 

@@ -65,8 +65,8 @@ static void test_the_age_of_the_record_decides(void **state)
 {
     (void)state;
     assert_false(paid_time_stays(PAID_TIME_EARLIER_TERM, AGE_CURRENT));
-    assert_true(paid_time_stays(PAID_TIME_EARLIER_TERM, AGE_UNKNOWN));
-    assert_false(paid_time_stays(PAID_TIME_LAPSED, AGE_UNKNOWN));
+    assert_true(paid_time_stays(PAID_TIME_EARLIER_TERM, AGE_OLDER));
+    assert_false(paid_time_stays(PAID_TIME_LAPSED, AGE_CURRENT));
     assert_true(paid_time_stays(PAID_TIME_LAPSED, AGE_OLDER));
     assert_false(paid_time_stays(PAID_TIME_CORRECTED, AGE_OLDER));
 }

@@ -6,7 +6,7 @@
  *   key     0190a1b2c3d47e5f8a6b7c8d9eafb0c1
  *   value   81a161a178
  *
- * meta: "replaced." and the id as text -> the caller's note of a member's edits.
+ * meta: "replaced." and the id as text -> the caller's note about a member.
  *
  * invites: the secret's hash 32 -> the caller's value. */
 #include "daemon/io/store.h"
