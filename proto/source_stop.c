@@ -24,6 +24,5 @@ bool source_stop_find(struct slice name, enum source_stop *out_stop)
 bool source_stop_is_acceptable(enum source_stop stop)
 {
     return stop == STOP_HEADER || stop == STOP_MISSING || stop == STOP_OLDER ||
-           stop == STOP_QUESTION || stop == STOP_REJECTS || stop == STOP_RESTORED ||
-           stop == STOP_UNDONE;
+           stop == STOP_REJECTS || stop == STOP_RESTORED || stop == STOP_UNDONE;
 }

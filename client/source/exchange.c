@@ -11,16 +11,6 @@
 #define MISSING_MAX 20
 #define PART_SIZE_MAX (SOURCE_REPORT_SIZE_MAX / 4) /* as JSON, which is the larger form */
 
-/* A run that has not stopped can still offer to take its new columns in. */
-static enum source_stop offered(const struct pass *pass, enum source_stop stop)
-{
-    if (stop == STOP_NONE && json_array_size(json_object_get(pass->details, "left_out")) > 0)
-        return STOP_HEADER;
-    return source_stop_is_acceptable(stop) && (stop != STOP_QUESTION || pass->finished)
-               ? stop
-               : STOP_NONE;
-}
-
 /* To accept a header is to accept only the columns.  The other checks still see the rows. */
 static const char *token_of(const struct pass *pass, enum source_stop stop,
                             char out[TOKEN_SIZE])
@@ -36,13 +26,13 @@ static const char *token_of(const struct pass *pass, enum source_stop stop,
 enum source_stop exchange_accepted(const json_t *reply, const struct pass *pass,
                                    enum source_stop stop)
 {
-    const enum source_stop cause = offered(pass, stop);
     const char *given =
-        json_text(json_object_get(reply, "accept"), source_stop_words(cause)->name);
+        json_text(json_object_get(reply, "accept"), source_stop_words(stop)->name);
     char token[TOKEN_SIZE];
 
-    return given[0] != '\0' && strcmp(given, token_of(pass, cause, token)) == 0 ? cause
-                                                                                : STOP_NONE;
+    return source_stop_is_acceptable(stop) && strcmp(given, token_of(pass, stop, token)) == 0
+               ? stop
+               : STOP_NONE;
 }
 
 /* Copy the first entries of a list, as far as they fit. */
@@ -90,7 +80,6 @@ json_t *exchange_report(const struct pass *pass, enum source_stop stop, const ch
                         struct session *session, struct import_settings settings)
 {
     const json_t *members = json_object_get(pass->details, "missing_members");
-    const enum source_stop cause = offered(pass, stop);
     json_auto_t *missing = json_array();
     json_auto_t *report = NULL;
     char token[TOKEN_SIZE];
@@ -98,19 +87,17 @@ json_t *exchange_report(const struct pass *pass, enum source_stop stop, const ch
     for (size_t i = 0; i < json_array_size(members) && i < MISSING_MAX; i++)
         (void)json_array_append(missing, json_object_get(json_array_get(members, i), "id"));
     report = json_pack(
-        "{s:s, s:o, s:o, s:I, s:I, s:I, s:I, s:O, s:o*}", "cause",
-        source_stop_words(stop)->name, "columns",
-        first_of(stop == STOP_HEADER ? pass->columns : NULL, PART_SIZE_MAX / 4), "left_out",
-        first_of(json_object_get(pass->details, "left_out"), PART_SIZE_MAX / 4), "added",
-        (json_int_t)pass->counts.added, "changed", (json_int_t)pass->counts.changed, "absent",
-        (json_int_t)pass->counts.absent, "removed", (json_int_t)pass->counts.removed, "missing",
-        missing, "questions",
+        "{s:s, s:o, s:I, s:I, s:I, s:I, s:O, s:o*}", "cause", source_stop_words(stop)->name,
+        "columns", first_of(stop == STOP_HEADER ? pass->columns : NULL, PART_SIZE_MAX / 4),
+        "added", (json_int_t)pass->counts.added, "changed", (json_int_t)pass->counts.changed,
+        "absent", (json_int_t)pass->counts.absent, "removed", (json_int_t)pass->counts.removed,
+        "missing", missing, "questions",
         stop == STOP_QUESTION || questions_count(pass->questions, "waits") > 0
             ? questions_of(session, settings)
             : NULL);
-    if (cause != STOP_NONE)
+    if (source_stop_is_acceptable(stop))
         (void)json_object_set_new(
             report, "accept",
-            json_pack("{s:s}", source_stop_words(cause)->name, token_of(pass, cause, token)));
+            json_pack("{s:s}", source_stop_words(stop)->name, token_of(pass, stop, token)));
     return may_show(report, location) ? json_incref(report) : NULL;
 }

@@ -5,7 +5,7 @@
  * the next run finds the reply there.  run.c calls this module, and web/page/source.js is the
  * other side.
  *
- *   report  {cause, accept?: {CAUSE: token}, columns, left_out, added, changed, absent,
+ *   report  {cause, accept?: {CAUSE: token}, columns, added, changed, absent,
  *            removed, missing: [id], questions: {LANGUAGE: [question]}}
  *   reply   {accept: {CAUSE: token}, answers: [line]}
  *

@@ -15,8 +15,8 @@
 /* A zeroed struct is empty. */
 struct pass {
     bool finished;
-    bool empty; /* the list has a header and nothing else */
-    bool asks;  /* a question cannot wait, even if it concerns only some rows */
+    bool empty;                   /* the list has a header and nothing else */
+    bool asks;                    /* a question has stopped the importer */
     char header[SHEET_KIND_SIZE]; /* identifies the column names; "" if they were not found */
     struct earlier_match earlier;
     bool ended_line;    /* the list ends with a line break, or is a workbook */
@@ -32,7 +32,7 @@ struct pass {
     struct import_counts counts;
     uint64_t number; /* of the import; 0 if there is none */
     /* {rejects: [{line, reason}], missing_members: [{id, name}], notices: [{line, code,
-     * text}], left_out: [name of a new column]} */
+     * text}], left_out: [name of a new column that waits for an answer]} */
     json_t *details;
 };
 

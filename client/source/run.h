@@ -18,6 +18,7 @@ struct source_run {
     bool accepts[STOP_COUNT];
     bool dry;
     bool again;
+    bool prompts;    /* someone at a terminal can answer even the questions that wait */
     bool unattended; /* the output goes to a log, so the importer must not quote the list */
     /* Show the questions of this import, and return true if they were answered.  May be
      * NULL. */

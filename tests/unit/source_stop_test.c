@@ -27,7 +27,7 @@ static void test_remedies_offer_what_can_be_accepted(void **state)
     for (enum source_stop stop = STOP_NONE; stop < STOP_COUNT; stop++) {
         const bool offered = strstr(source_stop_words(stop)->remedy, "--accept") != NULL;
 
-        assert_int_equal(source_stop_is_acceptable(stop), offered || stop == STOP_QUESTION);
+        assert_int_equal(source_stop_is_acceptable(stop), offered);
     }
 }
 

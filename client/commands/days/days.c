@@ -282,7 +282,6 @@ static enum exit_code run_days_list(struct session *session, struct arguments ar
     json_auto_t *days = NULL;
     json_auto_t *shown = json_array();
     char oldest[TIME_TEXT_SIZE] = "";
-    bool linked = false;
     enum exit_code code;
 
     if ((code = answer_gather(session, "days.list", arguments.args, "days", &days)) != EXIT_OK)
@@ -305,19 +304,16 @@ static enum exit_code run_days_list(struct session *session, struct arguments ar
             day, "missing", missing != 0 ? json_integer((json_int_t)missing) : json_null());
         if (json_text(day, "opened")[0] == '\0')
             (void)json_object_update_new(day, json_pack("{snsn}", "members", "memberships"));
-        linked |= json_count(day, "linked") != 0;
         if (strcmp(json_text(day, "date"), oldest) >= 0 ||
             (json_text(day, "for")[0] != '\0' && !json_flag(day, "closed")))
             (void)json_array_append(shown, day);
     }
     if (json_array_size(shown) < json_array_size(days))
         report_notice(options, "To see older dates too, add -v.");
-    /* Scripts rely on the columns of the CSV form, so there the members come last, if at
-     * all. */
+    /* Scripts rely on the columns of the CSV form, so there the members come last. */
     columns[options->form == OUTPUT_CSV ? 5 : 3] =
         (struct table_column){ "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 };
-    return table_print_objects(
-        options, columns, COUNT_OF(columns) - (options->form == OUTPUT_CSV && !linked), shown);
+    return table_print_objects(options, columns, COUNT_OF(columns), shown);
 }
 
 COMMAND(days_show, "days", "show", "DATE [--by region] [--names]",

@@ -184,11 +184,8 @@ static enum exit_code report_open(const struct options *options, json_t *questio
 void import_ask_report(const struct options *options, bool compare, json_t *questions)
 {
     const char *text =
-        questions_count(questions, "waits") > 0
-            ? _("the import goes on without the answers. To give them, run the command again "
-                "with an --answer option for each question")
-            : _("some rows were left out. To include them, run the command again "
-                "with an --answer option for each question");
+        _("the import goes on without the answers. To give them, run the command again "
+          "with an --answer option for each question");
 
     if (json_array_size(questions) == 0 || options->quiet)
         return;
@@ -342,9 +339,7 @@ static enum reply prompt(struct dialog *dialog, const json_t *question)
     for (size_t i = 0; i < count && values == NULL; i++)
         print_numbered(i + 1, json_text(json_array_get(choices, i), "label"));
     if (last > count)
-        print_numbered(last, json_flag(question, "waits") && values == NULL
-                                 ? _("Decide later")
-                                 : _("Leave these rows out"));
+        print_numbered(last, _("Decide later"));
     for (size_t i = 0; i < json_array_size(choices) && values != NULL; i++)
         if (map_line_is(json_text(json_array_get(choices, i), "answer"), "organization")) {
             print_wrapped_error(
@@ -498,7 +493,7 @@ static bool prompt_all(struct dialog *dialog, const json_t *questions)
 
 /* --- running ------------------------------------------------------------------------------ */
 
-static bool has_terminal(const struct options *options)
+bool import_ask_has_terminal(const struct options *options)
 {
     const pid_t foreground = tcgetpgrp(STDIN_FILENO);
 
@@ -534,7 +529,7 @@ enum exit_code import_ask_run(struct session *session, const struct import_setti
     struct import_settings run = *settings;
     enum exit_code exit_code;
 
-    run.prompts = has_terminal(options);
+    run.prompts = import_ask_has_terminal(options);
     run.by_person = run.prompts;
     run.asks_all |= run.prompts;
     run.typed = dialog.typed;

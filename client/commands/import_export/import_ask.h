@@ -16,5 +16,7 @@ enum exit_code import_ask_run(struct session *session, const struct import_setti
 /* Show the questions that have not stopped an import.  JSON results have them already, except
  * that of a comparison. */
 void import_ask_report(const struct options *options, bool compare, json_t *questions);
+/* Check whether someone at a terminal can answer questions. */
+bool import_ask_has_terminal(const struct options *options);
 
 #endif

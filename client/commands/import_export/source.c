@@ -264,6 +264,7 @@ static bool read_run(const struct options *options, const json_t *args, struct s
     run->unattended = json_object_get(args, "due") != NULL;
     run->answers = json_object_get(args, "answer");
     run->ask = run->unattended ? NULL : ask;
+    run->prompts = import_ask_has_terminal(options);
     run->preview = options->form == OUTPUT_TEXT ? preview : NULL;
     if (run->unattended && json_object_size(args) > 1) {
         report_error(options, "chapterctl help source run",
@@ -275,11 +276,10 @@ static bool read_run(const struct options *options, const json_t *args, struct s
         enum source_stop stop;
 
         if (!source_stop_find(slice_of_text(name), &stop) || !source_stop_is_acceptable(stop)) {
-            report_error(
-                options, "chapterctl help source run",
-                "--accept must be one of header, missing, older, question, rejects, restored, "
-                "undone, not \"%s\"",
-                name);
+            report_error(options, "chapterctl help source run",
+                         "--accept must be one of header, missing, older, rejects, restored, "
+                         "undone, not \"%s\"",
+                         name);
             return false;
         }
         run->accepts[stop] = true;
@@ -293,7 +293,7 @@ static bool can_wait(const struct source_run *run, const json_t *source)
 }
 
 COMMAND(source_run, "source", "run",
-        "[--dry-run] [--accept header|missing|older|question|rejects|restored|undone] "
+        "[--dry-run] [--accept header|missing|older|rejects|restored|undone] "
         "[--answer LINE] [--again] [--due]",
         "import the source now", WORDS(0, 0),
         "Fetches the list, and imports it if it has changed. The import stops and raises\n"

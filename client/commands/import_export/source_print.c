@@ -138,7 +138,7 @@ static void print_details(const struct options *options, const struct source_run
     const json_t *left_out = json_object_get(details, "left_out");
 
     for (size_t i = 0; i < json_array_size(left_out); i++)
-        print_line("the new column \"%s\" is left out. To import it, add --accept header",
+        print_line("the new column \"%s\" is left out until its question is answered",
                    json_string_value(json_array_get(left_out, i)));
     if (!run->dry && !run->unchanged && run->stop == STOP_NONE)
         print_entries(options, "notice", json_object_get(details, "notices"), "text");
@@ -217,8 +217,8 @@ enum exit_code source_print_run(const struct options *options, const struct sour
 {
     json_auto_t *result = describe_run(run);
 
-    if (run->stop == STOP_NONE && !run->unattended &&
-        questions_count(run->pass.questions, "waits") > 0) {
+    if (run->stop == STOP_NONE && !run->unattended && !run->prompts &&
+        json_array_size(run->pass.questions) > 0) {
         (void)json_object_set(run->pass.details, "questions", run->pass.questions);
         import_ask_report(options, false, run->pass.questions);
     }

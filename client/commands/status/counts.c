@@ -13,7 +13,7 @@
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
 
-/* Scripts rely on this order.  The last two are printed only if some members are linked. */
+/* Scripts rely on this order. */
 static const struct table_column csv_columns[] = {
     { "", "key", NULL, 0, 0 },         { "", "memberships", NULL, 0, 0 },
     { "", "individuals", NULL, 0, 0 }, { "", "organizations", NULL, 0, 0 },
@@ -172,7 +172,7 @@ static enum exit_code print_rows(const struct options *options, const json_t *co
     return table_print_objects(options, columns, COUNT_OF(columns) - regions, shown);
 }
 
-/* Scripts rely on the order of the totals, so new ones come last, if at all. */
+/* Scripts rely on the order of the totals, so new ones come last. */
 static enum exit_code print_csv(const struct options *options, const json_t *counts)
 {
     static const char *const order[] = { "as_of",       "chapters_current", "chapters_total",
@@ -183,26 +183,16 @@ static enum exit_code print_csv(const struct options *options, const json_t *cou
     const json_t *rows = json_object_get(counts, "rows");
     json_auto_t *totals = json_object();
     char text[SENTENCE_SIZE];
-    bool linked = json_count(counts, "linked") != 0;
 
-    JSON_FOR_EACH (row, rows)
-        linked |= json_count(row, "linked") != 0;
     if (json_array_size(rows) > 0) {
         if (json_count(counts, "groups") != 0)
             report_notice(options, "%s", say_apart(counts, true, text));
         if (json_array_size(json_object_get(counts, "revoked_rows")) != 0)
             report_notice(options, "%s", say_apart(counts, false, text));
-        return table_print_objects(options, csv_columns,
-                                   COUNT_OF(csv_columns) - (linked ? 0 : 2), rows);
+        return table_print_objects(options, csv_columns, COUNT_OF(csv_columns), rows);
     }
     for (size_t i = 0; order[i] != NULL; i++)
         (void)json_object_set(totals, order[i], json_object_get(counts, order[i]));
-    if (json_count(counts, "groups_total") == 0)
-        (void)json_object_del(totals, "groups");
-    if (json_count(counts, "linked") == 0) {
-        (void)json_object_del(totals, "linked");
-        (void)json_object_del(totals, "members");
-    }
     return table_print_object(options, order, totals);
 }
 

@@ -17,10 +17,11 @@ bool categories_hold_back(const struct reading *reading, struct status_column *c
 /* Ask about the categories that sound like organizations or affiliates.  Set and return
  * column->gives_kind. */
 bool categories_judge_kinds(const struct reading *reading, struct status_column *column);
-/* Ask the same about a value that the column's set has no room for, unless `asked` has it. */
+/* Ask the same about a value that the column's set has no room for, unless `asked` has it.
+ * Both functions set `kind_open` in the value's meaning. */
 void categories_judge_uncounted(const struct reading *reading,
                                 const struct status_column *column, struct slice value,
-                                const struct meaning *meaning, struct distinct *asked);
+                                struct meaning *meaning, struct distinct *asked);
 /* Return the kind of member for a cell of such a column. */
 enum member_kind categories_kind(const struct status_column *column, struct slice value);
 

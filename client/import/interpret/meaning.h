@@ -30,6 +30,7 @@ struct meaning_column meaning_column_of(enum column_holds holds, struct slice na
 
 struct meaning {
     bool understood;
+    bool kind_open;            /* a question about this category's kind of member is open */
     enum choice_answer answer; /* to the question that the column's name asks */
     enum member_status status; /* MEMBER_NONE: the value does not set one */
     bool no_mail;

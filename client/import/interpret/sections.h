@@ -17,6 +17,10 @@ bool sections_is_about_former(const struct csv_row *row);
 void sections_finish(struct survey *survey);
 /* Return the status that the heading above this line gives, or MEMBER_NONE. */
 enum member_status sections_status(const struct sections *sections, uint64_t line);
+/* Check whether an open question is about the row in this line itself. */
+bool sections_doubt_row(const struct sections *sections, uint64_t line);
+/* Check whether an open question is about the heading above this line. */
+bool sections_doubt_heading(const struct sections *sections, uint64_t line);
 void sections_done(struct sections *sections);
 
 #endif

@@ -17,7 +17,10 @@ struct status_column {
     bool gives_kind; /* a category that the map says is an organization or an affiliate */
     bool second;     /* a status column that lost to another one */
     bool weak;       /* a yes or no such as "Active", which the status column outweighs */
-    bool asked;      /* a question was raised while the rows were converted */
+    /* The questions that were raised while the rows were converted. */
+    bool asked; /* which categories are members */
+    bool asked_blank;
+    bool asked_conflict;
 };
 
 #endif

@@ -4,9 +4,9 @@
  * The daemon stores each list's answers with the keys of its columns.  Each column of a file
  * gets its answers from the most similar list that has it.  Imports and sources share this.
  *
- * A new column must not stop a list that nobody attends.  If it raises a question, the import
- * starts again without it, and the question waits.  A source also leaves out its other new
- * columns, until someone accepts them or answers for them. */
+ * A new column must not stop a list that nobody attends.  If it raises a question that would,
+ * the import starts again without it, and the newcomers wait.  A source also asks before it
+ * reads a new column that may change who counts. */
 #ifndef CHAPTERD_CLIENT_IMPORT_KNOWN_LISTS_H
 #define CHAPTERD_CLIENT_IMPORT_KNOWN_LISTS_H
 

@@ -160,7 +160,6 @@ const information = {
                               "{count} expired memberships are still active during the grace period. Renew those that have been paid.", count),
     "year-offered": _("Headquarters has set a membership year. Choose whether your chapter follows it."),
     "year-suggested": _("Most of your memberships end on the same day. If you set that day, new and renewed memberships end on it too."),
-    "source-columns": _("The scheduled import leaves out columns that are new in your list."),
     "log-dropped": _("Some lines of the technical log were not written. No member data is affected."),
 };
 

@@ -21,7 +21,7 @@ const links = [
      "#/transfers", _("View transfers")],
     [["term-ended", "term-ending", "officers-lost"], "#/seats", _("Show officers")],
     [["source-unreadable", "source-too-short", "source-header", "source-question", "source-undone", "source-stopped",
-      "source-columns", "list-question"], "#/lists", _("Show the scheduled import")],
+      "list-question"], "#/lists", _("Show the scheduled import")],
     [["lapses-foreseen", "year-offered", "year-suggested"], "#/settings", _("Set the membership year")],
     [["applicants-in-review"], "#/members?status=pending", _("Show applicants")],
     [["amounts-lost"], "#/funding", _("Show funding")],

@@ -69,8 +69,6 @@ async function draw(place, page, source) {
     const reply = { accept: {}, answers: [], ...source.reply };
     const send = async (fields) => draw(place, page, await ask("source.answer", { fields }));
     const list = { draft: { labels: new Map() }, choices: reply, choose: ({ answers }) => send({ ...reply, answers }) };
-    const acceptLabel = !cause ? _("Import these columns too")
-        : cause === "question" ? _("Leave those rows out") : _("Import this list anyway");
     const turn = place.turn = Symbol("turn");
 
     replace(place, source.state !== "none" && el("div", { class: "card source" },
@@ -78,12 +76,10 @@ async function draw(place, page, source) {
         lastRead && el("p", { class: "detail" },
                        fill(_("The list was last read on {time}."), { time: time(lastRead) })),
         cause && await drawStop(cause, report), drawOpen(report, list),
-        report.left_out?.length > 0 &&
-            [el("p", {}, _("These new columns are left out:")), drawSamples(report.left_out)],
         waiting && el("p", { class: "lead", role: "status" }, _("The list will be read again within five minutes.")),
         el("div", { class: "tools" },
            report.accept && !waiting &&
-               action(acceptLabel, () => send({ ...reply, accept: { ...reply.accept, ...report.accept } })),
+               action(_("Import this list anyway"), () => send({ ...reply, accept: { ...reply.accept, ...report.accept } })),
            !waiting && action(_("Read the list again"), () => send({})))));
 
     const look = async () => {

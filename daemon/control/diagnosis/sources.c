@@ -187,16 +187,8 @@ void sources_add_alarms(struct node *node, struct listing *alarms)
 
 void sources_add_notices(struct node *node, struct listing *notices)
 {
-    const uint64_t count = list_source_count(node, "left_out");
-
     add_missing(node, false, notices);
     add_question(node, false, notices);
-    if (count == 0)
-        return;
-    alarm_add(notices, ALARM("source-columns", .count = count),
-              "chapterctl source run --accept header   (imports new columns too)",
-              "the scheduled import leaves out %" PRIu64 " new %s", count,
-              words_plural(count, "column", "columns"));
 }
 
 void sources_explain(struct node *node, uint32_t feed, struct finding *finding)

@@ -29,7 +29,6 @@ static enum status check_kind(struct request *request, struct slice *out_kind)
 enum status control_map_get(struct request *request, struct mp_writer *writer)
 {
     struct maps_entry entries[MAPS_MAX];
-    uint64_t imports = 0, lists_known = 0;
     size_t count = 0;
     struct store_txn *txn;
     struct slice kind;
@@ -39,9 +38,7 @@ enum status control_map_get(struct request *request, struct mp_writer *writer)
     if ((status = check_kind(request, &kind)) != OK ||
         (status = request_read(request, &txn)) != OK)
         return status;
-    if ((status = maps_list(txn, entries, &count)) == OK &&
-        (status = store_get_meta_uint(txn, META_IMPORTS, &imports)) == OK &&
-        (status = store_get_meta_uint(txn, META_LISTS_KNOWN, &lists_known)) == OK)
+    if ((status = maps_list(txn, entries, &count)) == OK)
         status = maps_get(txn, kind, &map);
     if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
@@ -55,7 +52,6 @@ enum status control_map_get(struct request *request, struct mp_writer *writer)
         mp_write_raw(writer, map);
     else
         mp_write_nil(writer);
-    mp_write_key_bool(writer, "upgraded", imports != 0 && lists_known == 0);
     mp_map_end(writer, reply);
     return OK;
 }
