@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* life_mark.c - Compare the mark with the end date and the status beside it. */
+/* life_mark.c - Compare the mark with the end date beside it. */
 #include "daemon/gate/life_mark.h"
 #include "daemon/gate/policy.h"
 #include "proto/members/life.h"
@@ -12,8 +12,7 @@ struct field_edit life_mark_end(struct write_scratch *scratch)
         return end;
     const struct field_edit mark = fields_edit(scratch, LIFE_FIELD);
     /* A restore or an older version can leave a mark behind, which must not come back. */
-    const bool was_valid = end.old.size == 0 &&
-                           member_status_of(fields_edit(scratch, "status").old) != MEMBER_LEFT;
+    const bool was_valid = end.old.size == 0;
 
     end.text = life_end(end.text, mark.given || was_valid ? mark.text : SLICE_NONE);
     end.old = life_end(end.old, was_valid ? mark.old : SLICE_NONE);
@@ -33,13 +32,11 @@ void life_mark_apply(struct write_scratch *scratch, const struct write_op *op)
 
     if (mark.text.size == 0 && !mark.given)
         return;
-    const struct field_edit end = life_mark_end(scratch);
-    const enum policy_facts facts = policy_of(op)->facts;
+    const bool empties = (policy_of(op)->facts == FACTS_MIRRORED || op->source == FROM_REVIEW) &&
+                         value_is_removal(mp_map_get(op->fields, "expires"));
 
-    if (!life_is(end.text) ||
-        member_status_of(fields_edit(scratch, "status").text) == MEMBER_LEFT ||
-        (facts == FACTS_MIRRORED && value_is_removal(mp_map_get(op->fields, "expires"))))
+    if (empties || !life_is(life_mark_end(scratch).text))
         fields_drop(scratch, LIFE_FIELD);
-    else if (facts == FACTS_REPLACED && !life_is(end.old)) /* no list here set the mark */
+    else if (policy_of(op)->facts != FACTS_RESTORED && !slice_equal(mark.text, mark.old))
         fields_set(scratch, LIFE_FIELD, slice_of_text("\xa3" LIFE_YES));
 }

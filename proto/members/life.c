@@ -15,6 +15,13 @@ struct slice life_end_in(struct slice fields)
     return expires.size != 0 ? expires : life_end(expires, mp_map_text(fields, LIFE_FIELD));
 }
 
+struct slice life_end_held(enum member_status status, struct slice end)
+{
+    return status == MEMBER_PENDING || status == MEMBER_LAPSED || status == MEMBER_LEFT
+               ? life_expires(end)
+               : end;
+}
+
 bool life_parse_end(struct slice end, int32_t *out_days)
 {
     if (!life_is(end))

@@ -159,6 +159,7 @@ def check_endless(w):
 def compare_life_notices(w):
     for code in w.online()[1:]:
         names = [p.name for p in w.model.people if code in p.at and p.at[code].life
+                 and w.model.status(p, code) != "left"
                  and p.at[code].linked and "kind" in w.model.shown(p, code) and p.at[HQ].expires]
         notices = w.f.nodes[code].ask("status")["notices"]
         equal("life members of %s who are told of an end date at HQ" % code,

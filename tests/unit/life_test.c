@@ -68,12 +68,26 @@ static void test_only_a_current_membership_is_endless(void **state)
     assert_false(life_is_endless(MEMBER_ACTIVE, DATE_MAX));
 }
 
+static void test_only_a_current_membership_holds_for_life(void **state)
+{
+    const struct slice life = slice_of_text(LIFE_WORD), date = slice_of_text("2031-12-31");
+
+    (void)state;
+    assert_true(life_is(life_end_held(MEMBER_ACTIVE, life)));
+    assert_true(life_is(life_end_held(MEMBER_SUSPENDED, life)));
+    assert_int_equal(life_end_held(MEMBER_PENDING, life).size, 0);
+    assert_int_equal(life_end_held(MEMBER_LAPSED, life).size, 0);
+    assert_int_equal(life_end_held(MEMBER_LEFT, life).size, 0);
+    assert_true(slice_equal(life_end_held(MEMBER_LEFT, date), date));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_date_outweighs_the_mark),
         cmocka_unit_test(test_life_is_the_last_date),
         cmocka_unit_test(test_only_a_current_membership_is_endless),
+        cmocka_unit_test(test_only_a_current_membership_holds_for_life),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -341,6 +341,21 @@ static bool names_someone(const struct writer *writer, const struct screen_row *
     return !writer->has_names || first_word(row) != NULL;
 }
 
+/* Check whether the visible cells are empty, and no hidden one says whose row this was. */
+static bool is_cleared(const struct writer *writer, const struct screen_row *row)
+{
+    bool has_hidden = false;
+
+    for (size_t i = 0; i < row->count; i++) {
+        if (row->cells[i].text.size == 0)
+            continue;
+        if (!writer->sheet->hidden_columns[i] || is_identity(writer->head->holds[i]))
+            return false;
+        has_hidden = true;
+    }
+    return has_hidden;
+}
+
 /* Insert the cell of the added column after those of the header's columns. */
 static void insert_cell(const struct writer *writer, struct screen_row *row, const char *text)
 {
@@ -360,6 +375,8 @@ static bool take_row(struct writer *writer, struct screen_row *row)
     struct sheet_findings *findings = writer->findings;
     const bool struck = writer->sheet->has_struck && is_struck(writer, row);
 
+    if (is_cleared(writer, row))
+        return false;
     if (heading != NULL)
         return take_heading(writer, row, heading);
     if (is_subtotal(writer, row)) {

@@ -148,11 +148,12 @@ static enum status look_up(struct request *request, struct renewal *renewal)
     renewal->found = true;
     renewal->left_to_hq = ARGUMENT(request, renews_here)->flag &&
                           record_view_link_note(&member.view) == LINK_NOTE_RENEWS_AT_HQ;
-    renewal->for_life = is_for_life(&member.view);
     renewal->may_end = ARGUMENT(request, undated)->flag ||
                        record_view_text(&member.view, LAYER_HQ "expires", &text);
     if (record_view_text(&member.view, "status", &text))
         renewal->status = member_status_of(text);
+    /* An applicant has only ordered a life membership, and may pay for a year instead. */
+    renewal->for_life = renewal->status != MEMBER_PENDING && is_for_life(&member.view);
     if (!record_view_text(&member.view, "expires", &text) ||
         !date_parse(text, &renewal->expires))
         renewal->expires = MEMBERSHIP_NO_DATE;
