@@ -32,8 +32,9 @@ void life_mark_apply(struct write_scratch *scratch, const struct write_op *op)
 
     if (mark.text.size == 0 && !mark.given)
         return;
-    const bool empties = (policy_of(op)->facts == FACTS_MIRRORED || op->source == FROM_REVIEW) &&
-                         value_is_removal(mp_map_get(op->fields, "expires"));
+    const bool empties =
+        (policy_of(op)->facts == FACTS_MIRRORED || op->source == FROM_REVIEW) &&
+        value_is_removal(mp_map_get(op->fields, "expires"));
 
     if (empties || !life_is(life_mark_end(scratch).text))
         fields_drop(scratch, LIFE_FIELD);

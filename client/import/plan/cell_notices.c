@@ -12,6 +12,7 @@
 #include "client/import/plan/row_dates.h"
 #include "client/import/settings.h"
 #include "proto/base/array.h"
+#include "proto/members/life.h"
 
 /* Return the heading as the file has it.  A field made from several columns has none. */
 static const char *heading_of(const struct import *import, size_t column,
@@ -48,7 +49,9 @@ static void tell(struct import *import, uint64_t line, size_t at)
 
     import->counts.warnings += field->verdict != CELL_IDLE;
     import->counts.kept += field->verdict == CELL_KEPT;
-    if (field->verdict == CELL_KEPT)
+    if (field->verdict == CELL_KEPT && at == THREE_WAY_END && life_is(field->stored))
+        notices_add_cell(&import->notices, line, label, LIFE_KEPT, &cell, LIFE_KEPT_TEXT);
+    else if (field->verdict == CELL_KEPT)
         notices_add_cell(&import->notices, line, label, code_of(field, at), &cell,
                          "%s has not changed in the list, and stays \"%.*s\". The row gives "
                          "\"%.*s\"",

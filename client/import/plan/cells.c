@@ -125,13 +125,16 @@ static void read_row(struct import *import, const struct csv_row *row, bool know
     const struct import_columns *columns = &import->columns;
     struct import_cells *cells = &import->cells;
     struct three_way_field *fields = cells->row.fields;
+    /* A list whose last word for life has gone may have no column for the end. */
+    const bool may_drop_life =
+        import->mode == PLAN_UPDATE && life_is(import->plan.stored.expires);
 
     fields[THREE_WAY_STATUS] = (struct three_way_field){ .name = slice_of_text("status"),
                                                          .stored = import->plan.stored.status,
                                                          .unnoted = true };
     fields[THREE_WAY_END] = (struct three_way_field){ .name = slice_of_text("expires"),
                                                       .stored = import->plan.stored.expires,
-                                                      .unnoted = !import->plan.drops_life };
+                                                      .unnoted = !may_drop_life };
     cells->columns[THREE_WAY_STATUS] = cells->columns[THREE_WAY_END] = COLUMN_NONE;
     cells->row.count = THREE_WAY_OTHERS;
     for (size_t i = 0; i < columns->count; i++) {
@@ -159,8 +162,6 @@ static void read_row(struct import *import, const struct csv_row *row, bool know
                          (import->mode != PLAN_UPDATE ||
                           (column->classes != NULL && import->plan.unknown_class));
     }
-    if (import->plan.drops_life)
-        fields[THREE_WAY_END].stored = slice_of_text(LIFE_WORD);
     if (!known)
         fields[THREE_WAY_STATUS].value = columns_cell(row, columns->status);
     /* "Never" is no empty cell. */
@@ -207,28 +208,8 @@ static void read_note(struct import *import, const struct csv_row *row,
 void cells_prepare(struct import *import, const struct csv_row *row,
                    const struct import_member *member)
 {
-    const struct row_status *says = values_row_status(import->row_values);
-    struct import_cells *cells = &import->cells;
-    struct plan *plan = &import->plan;
-
-    if (!cells_are_judged(import))
-        return;
-    read_note(import, row, member);
-    const struct base_cell *end =
-        three_way_base(&cells->note, &cells->row, slice_of_text("expires"));
-
-    plan->drops_life =
-        import->mode == PLAN_UPDATE && life_is(plan->stored.expires) && end != NULL &&
-        end->said == base_hash(end->salt, plan->stored.expires) &&
-        says->life_said == LIFE_UNSAID && says->status != MEMBER_SUSPENDED &&
-        !cells->row.is_export && (end->had == 0 || end->had == end->said) &&
-        (cells->row.saved_s == 0 || cells->row.saved_s >= end->saved_s) &&
-        (!cells->row.is_short || columns_cell(row, import->columns.expires).size > 0);
-    if (!plan->drops_life)
-        return;
-    plan->stored.expires = SLICE_NONE;
-    if (import->columns.expires != COLUMN_NONE)
-        import->values[import->columns.expires] = SLICE_NONE;
+    if (cells_are_judged(import))
+        read_note(import, row, member);
 }
 
 /* Add a change that no cell gives by itself. */
@@ -243,6 +224,7 @@ void cells_judge(struct import *import, const struct csv_row *row)
 {
     struct import_cells *cells = &import->cells;
     const struct three_way_field *fields = cells->row.fields;
+    const struct three_way_field *end = &fields[THREE_WAY_END];
     struct plan *plan = &import->plan;
     bool again = false;
 
@@ -252,11 +234,6 @@ void cells_judge(struct import *import, const struct csv_row *row)
     cells->row.is_current |= plan->enters;
     cells->row.leaves = values_row_status(import->row_values)->leaves;
     three_way_judge(&cells->note, &cells->row);
-    if (plan->drops_life && fields[THREE_WAY_END].verdict > CELL_APPLIES) {
-        plan->drops_life = false;
-        plan->stored.expires = import->values[import->columns.expires] =
-            slice_of_text(LIFE_WORD);
-    }
     for (size_t i = 0; i < cells->row.count; i++)
         if (fields[i].verdict > CELL_APPLIES && cells->columns[i] != COLUMN_NONE)
             again = plan->repeats[cells->columns[i]] = true;
@@ -268,8 +245,8 @@ void cells_judge(struct import *import, const struct csv_row *row)
         add_change(plan, cells->columns[i], fields[i].stored, fields[i].value);
         plan->status = i == THREE_WAY_STATUS ? fields[i].value : plan->status;
     }
-    if (plan->drops_life)
-        add_change(plan, import->columns.expires, slice_of_text(LIFE_WORD), SLICE_NONE);
+    plan->drops_life =
+        end->verdict == CELL_APPLIES && life_is(end->stored) && end->value.size == 0;
 }
 
 bool cells_judge_refusal(struct import *import, const struct csv_row *row,

@@ -17,7 +17,7 @@ bool cells_are_judged(const struct import *import);
 void cells_begin(struct import *import);
 /* Forget the previous row. */
 void cells_next_row(struct import *import);
-/* Read the member's note.  Take back a life membership that the list no longer gives. */
+/* Read the member's note. */
 void cells_prepare(struct import *import, const struct csv_row *row,
                    const struct import_member *member);
 /* Judge the cells of the row in import->plan, and plan it again with those that apply. */

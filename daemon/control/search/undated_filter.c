@@ -44,7 +44,8 @@ static bool is_for_life_at_home(struct node *node, const uint8_t id[ID_SIZE])
         !typed_records_get(node, feed, RECORD_MEMBER, member.id, &row))
         return false;
     return member.status != MEMBER_LEFT &&
-           life_is(history_end((struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] }));
+           life_is(history_end(
+               (struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] }));
 }
 
 /* The search index caches undated_filter_judge() until HQ's record changes.  The chapter's row
