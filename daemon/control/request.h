@@ -56,6 +56,7 @@ enum argument_form {
     X(by, FORM_TEXT)                                                                           \
     X(by_home, FORM_BOOL)                                                                      \
     X(bytes_max, FORM_UINT)                                                                    \
+    X(cells, FORM_LIST)                                                                        \
     X(chapter, FORM_CODE)                                                                      \
     X(class, FORM_TEXT)                                                                        \
     X(confirm, FORM_BOOL)                                                                      \
@@ -79,6 +80,7 @@ enum argument_form {
     X(expires_to, FORM_DATE)                                                                   \
     X(expiring, FORM_UINT)                                                                     \
     X(external_id, FORM_TEXT)                                                                  \
+    X(field, FORM_TEXT)                                                                        \
     X(fields, FORM_MAP)                                                                        \
     X(file, FORM_TEXT)                                                                         \
     X(header, FORM_TEXT)                                                                       \

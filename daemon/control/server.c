@@ -393,6 +393,14 @@ enum status server_await_edits(struct request *request, uint64_t since_s)
     return await_index(request, may_wait ? history_index_prepare_edits(node, since_s) : OK);
 }
 
+enum status server_await_writes(struct request *request)
+{
+    struct node *node = request->node;
+
+    return await_index(request,
+                       may_await_index(node) ? history_index_prepare_writes(node) : OK);
+}
+
 static bool enters_one_member(const struct request *request)
 {
     return request->size <= ONE_MEMBER_SIZE && !ARGUMENT(request, import)->given &&

@@ -52,6 +52,8 @@ enum status server_may_write_for(struct request *request,
 enum status server_await_members(struct request *request, unsigned kinds) MUST_CHECK;
 /* Do the same for history_index_edits(). */
 enum status server_await_edits(struct request *request, uint64_t since_s) MUST_CHECK;
+/* Do the same for history_index_writes(). */
+enum status server_await_writes(struct request *request) MUST_CHECK;
 /* Return AGAIN if a request with so many changes should wait briefly for HQ.  The further HQ
  * falls behind, the more it must stage, which makes it slower still. */
 enum status server_pace(struct request *request, size_t ops) MUST_CHECK;

@@ -5,6 +5,7 @@
 #include "daemon/members/merge.h"
 #include "daemon/gate/gate.h"
 #include "daemon/gate/merges.h"
+#include "daemon/gate/waiting_cells.h"
 #include "daemon/members/merge_facts.h"
 #include "daemon/members/merge_fields.h"
 #include "daemon/members/undo.h"
@@ -173,6 +174,8 @@ enum status merge_members(struct node *node, struct merge *merge, const uint8_t 
                                     op_on(keep, &merge->edit) };
 
     if (status == OK)
+        status = waiting_move(&node->turn->txn, keep, other);
+    if (status == OK)
         status = imports_begin_bulk(node, who, BULK_MERGE, SLICE_NONE, &merge->bulk);
     for (size_t i = 0; i < COUNT_OF(ops) && status == OK; i++) {
         struct write_result written;
@@ -180,6 +183,8 @@ enum status merge_members(struct node *node, struct merge *merge, const uint8_t 
         if ((status = apply(node, &merge->bulk, ops[i], who, &written)) == OK)
             status = written.status; /* drop the turn rather than keep half a merge */
     }
+    if (status == OK)
+        status = waiting_withdraw(node, keep);
     return status == OK ? imports_put(node, &merge->bulk) : turn_check(node, status);
 }
 

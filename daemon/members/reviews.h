@@ -3,22 +3,24 @@
  * new one.
  *
  * The importer saves a row here when it cannot tell.  The control commands behind `chapterctl
- * import review` list the rows and apply the answers. */
+ * import review` list the rows and apply the answers.  The same queue has the cells of known
+ * members that wait (gate/waiting_cells.h). */
 #ifndef CHAPTERD_MEMBERS_REVIEWS_H
 #define CHAPTERD_MEMBERS_REVIEWS_H
 
 #include "daemon/members/imports.h"
+#include "daemon/records/review_rows.h"
 
-#define REVIEW_REASON_SIZE 256
+enum review_word { REVIEW_SAME, REVIEW_NEW, REVIEW_SKIP, REVIEW_ACCEPT, REVIEW_REJECT };
 
-struct review {
-    uint8_t id[ID_SIZE]; /* derived from the fields; also the id of a new member */
-    uint64_t time_s;
-    uint64_t import; /* the import that the row came from; 0 if it changed nothing else */
-    bool has_member;
-    uint8_t member[ID_SIZE]; /* the existing member that the row may describe */
-    struct slice reason;
-    struct slice fields; /* MessagePack map of the row */
+struct review_answer {
+    enum review_word word;
+    struct slice field; /* if not empty: the only cell that is answered */
+    struct slice seen;  /* if not empty: the cells as "review.list" has shown them */
+    const char *who;
+    /* Before the answer: 0, or an import for a row that has none.  After it: the import that
+     * has the change, or 0 if nothing changed. */
+    uint64_t import;
 };
 
 /* Add a row.  Identical rows are listed only once, and a skipped row is not added again. */
@@ -35,12 +37,13 @@ enum status reviews_forget(struct node *node, const uint8_t id[ID_SIZE],
  * slices point into the store.  Returns NOT_FOUND after the last row. */
 enum status reviews_next(struct store_txn *txn, const uint8_t *after,
                          struct review *out) MUST_CHECK;
-enum review_answer { REVIEW_SAME, REVIEW_NEW, REVIEW_SKIP };
+/* Return the code under which rows about a doubtful person are listed together. */
+const char *reviews_group(const struct review *review);
 /* Apply an answer, as part of the row's import or else of a new one.  The result has the
- * member's id.  `*out_import` is the import's number, or 0 if nothing changed. */
-enum status reviews_answer(struct node *node, const uint8_t id[ID_SIZE], enum review_answer how,
-                           const char *who, struct write_result *out_result,
-                           uint64_t *out_import) MUST_CHECK;
+ * member's id, unless the row is skipped or rejected. */
+enum status reviews_answer(struct node *node, const uint8_t id[ID_SIZE],
+                           struct review_answer *answer,
+                           struct write_result *out_result) MUST_CHECK;
 /* Remove a row from review because the user has fixed the problem and it has become a
  * member. */
 enum status reviews_settle(struct node *node, struct slice fields) MUST_CHECK;
@@ -52,7 +55,7 @@ enum status reviews_forget_erased(struct node *node, size_t max,
                                   uint8_t after[ID_SIZE]) MUST_CHECK;
 /* Delete the rows of an import that was undone. */
 enum status reviews_forget_import(struct node *node, uint64_t number) MUST_CHECK;
-/* Delete the rows that are older than HISTORY_DAYS. */
+/* Delete the rows that are older than HISTORY_DAYS.  A member's cells wait for good. */
 enum status reviews_forget_old(struct node *node) MUST_CHECK;
 
 #endif

@@ -17,7 +17,9 @@ static enum exit_code send_rows(struct import *import, const struct mp_writer *r
     enum exit_code exit_code;
 
     mp_writer_init_heap(&args, CONTROL_SIZE_MAX);
-    mp_write_map(&args, import->number == 0 ? 1 : 2);
+    mp_write_map(&args, import->number == 0 ? 2 : 3);
+    mp_write_text(&args, "file");
+    mp_write_str(&args, import->cells.row.file);
     if (import->number != 0)
         mp_write_key_uint(&args, "import", import->number);
     mp_write_text(&args, "ops");

@@ -17,6 +17,7 @@ static void clear(struct history_table *table)
 void history_index_done(struct history_index *index)
 {
     clear(&index->edits);
+    clear(&index->writes);
     clear(&index->versions);
     for (int reader = 0; reader < READER_COUNT; reader++)
         history_skips_done(&index->skips[reader]);
@@ -79,6 +80,7 @@ static enum status visit_key(struct node *node, const struct history_table *tabl
 struct edit_pass {
     struct history_table *table;
     size_t entries_left;
+    bool takes_additions;
     bool paused;
 };
 
@@ -95,16 +97,18 @@ static enum status take_edit(void *context, uint64_t number, uint64_t time_s,
     if (pass->paused)
         return AGAIN;
     table->pass_before = number;
-    if (!history_read_head(value, &entry) || !slice_is_text(entry.op, "edit"))
+    if (!history_read_head(value, &entry))
         return OK;
-    return add(table, entry.id, number);
+    if (slice_is_text(entry.op, "edit") ||
+        (pass->takes_additions && slice_is_text(entry.op, "add")))
+        return add(table, entry.id, number);
+    return OK;
 }
 
 /* Each pass reads backward, from the newest entry to where the previous pass began. */
-static enum status update_edits(struct node *node, uint64_t since_s, size_t entries_max)
+static enum status update(struct node *node, struct edit_pass pass, uint64_t since_s)
 {
-    struct history_table *table = &current(node)->edits;
-    struct edit_pass pass = { .table = table, .entries_left = entries_max };
+    struct history_table *table = pass.table;
     uint64_t last = 0;
     enum status status = store_last_history(&node->turn->txn, &last);
 
@@ -129,6 +133,14 @@ static enum status update_edits(struct node *node, uint64_t since_s, size_t entr
     return status;
 }
 
+static enum status update_edits(struct node *node, uint64_t since_s, size_t entries_max)
+{
+    const struct edit_pass pass = { .table = &current(node)->edits,
+                                    .entries_left = entries_max };
+
+    return update(node, pass, since_s);
+}
+
 enum status history_index_prepare_edits(struct node *node, uint64_t since_s)
 {
     return update_edits(node, since_s, HISTORY_ENTRIES_PER_TURN);
@@ -142,6 +154,34 @@ enum status history_index_edits(struct node *node, const uint8_t id[ID_SIZE], ui
     if (status != OK)
         return status;
     return visit_key(node, &node->history_index->edits, id, since_s, visit, context);
+}
+
+static enum status update_writes(struct node *node, size_t entries_max)
+{
+    const struct edit_pass pass = { .table = &current(node)->writes,
+                                    .entries_left = entries_max,
+                                    .takes_additions = true };
+
+    return update(node, pass, 0);
+}
+
+enum status history_index_prepare_writes(struct node *node)
+{
+    return update_writes(node, HISTORY_ENTRIES_PER_TURN);
+}
+
+enum status history_index_writes(struct node *node, const uint8_t id[ID_SIZE],
+                                 store_history_visit *visit, void *context)
+{
+    const enum status status = update_writes(node, SIZE_MAX);
+
+    return status == OK ? visit_key(node, &node->history_index->writes, id, 0, visit, context)
+                        : status;
+}
+
+void history_index_drop_writes(struct history_index *index)
+{
+    clear(&index->writes);
 }
 
 /* --- versions ----------------------------------------------------------------------------- */

@@ -2,9 +2,9 @@
 /* history_index.h - Find a member's history entries without a scan each time.
  *
  * A renewal looks for the member's recent edits.  The list of removed members looks for their
- * last versions.  Each has an index in memory, which is built when it is first used.  Later
- * uses read only the new entries.  This module also owns the notes of history_skips.h.  The
- * turn must have a transaction. */
+ * last versions, and a review for the origin of a value.  Each has an index in memory, which is
+ * built when it is first used.  Later uses read only the new entries.  This module also owns
+ * the notes of history_skips.h.  The turn must have a transaction. */
 #ifndef CHAPTERD_CONTROL_HISTORY_HISTORY_INDEX_H
 #define CHAPTERD_CONTROL_HISTORY_HISTORY_INDEX_H
 
@@ -35,6 +35,7 @@ enum history_reader {
 
 struct history_index {
     struct history_table edits;
+    struct history_table writes;
     struct history_table versions;
     uint64_t versions_after; /* entries up to this number are not in `versions` */
     struct history_skips skips[READER_COUNT];
@@ -50,6 +51,11 @@ enum status history_index_prepare_edits(struct node *node, uint64_t since_s) MUS
 /* Visit the member's edits since that time, in no order. */
 enum status history_index_edits(struct node *node, const uint8_t id[ID_SIZE], uint64_t since_s,
                                 store_history_visit *visit, void *context) MUST_CHECK;
+/* Do the same as the two functions above, for all additions and edits. */
+enum status history_index_prepare_writes(struct node *node) MUST_CHECK;
+enum status history_index_writes(struct node *node, const uint8_t id[ID_SIZE],
+                                 store_history_visit *visit, void *context) MUST_CHECK;
+void history_index_drop_writes(struct history_index *index);
 /* Visit the entries that hold a version of a removed member, in no order.  Those up to `after`,
  * and those that READER_REMOVED skips, may be left out. */
 enum status history_index_versions(struct node *node, const uint8_t id[ID_SIZE], uint64_t after,
