@@ -146,31 +146,58 @@ bool date_counts_year_first(const struct date_columns *columns)
            DATES_YEAR_FIRST;
 }
 
+static bool is_blank(const struct date_columns *columns, struct slice text)
+{
+    if (text.size == 0 || text.size > DATE_WRITTEN_MAX || date_is_null(text))
+        return true;
+    const char *given = map_meaning_in(columns->reading->map, text, MAP_KIND);
+
+    return given != NULL && strcmp(given, "empty") == 0;
+}
+
+static bool is_short(const struct date_parts *parts)
+{
+    return parts->count == 3 && !parts->year_first && parts->number[2].digits <= 2;
+}
+
+static int year_of(const struct date_parts *parts)
+{
+    const bool has_year = date_parts_complete(parts) || date_parts_year(parts).digits >= 3;
+
+    return has_year ? date_parts_year(parts).value : -1;
+}
+
+int date_counts_year(const struct date_columns *columns, struct slice text)
+{
+    struct date_parts parts;
+
+    if (is_blank(columns, text) || !date_parts_split(text, &parts) || parts.count == 0)
+        return -1;
+    if (is_short(&parts))
+        parts.year_first = date_counts_year_first(columns);
+    return year_of(&parts);
+}
+
 static void count_date(const struct date_columns *columns, struct date_column *column,
                        struct slice text)
 {
     struct date_parts parts;
     enum date_look look;
-    const char *given;
     int year;
 
-    if (text.size == 0 || text.size > DATE_WRITTEN_MAX || date_is_null(text))
-        return;
-    if ((given = map_meaning_in(columns->reading->map, text, MAP_KIND)) != NULL &&
-        strcmp(given, "empty") == 0)
+    if (is_blank(columns, text))
         return;
     if (!date_parts_split(text, &parts) || parts.count == 0) {
         if (parts.unknown_word && has_digit(text) && column->unreadable++ == 0)
             take(&column->of_look[DATE_NONE], text);
         return;
     }
-    if (parts.count == 3 && !parts.year_first && parts.number[2].digits <= 2) {
+    if (is_short(&parts)) {
         count_short(columns, column, &parts, text);
         parts.year_first = date_counts_year_first(columns);
     }
-    if (!date_parts_complete(&parts) && date_parts_year(&parts).digits < 3)
+    if ((year = year_of(&parts)) < 0)
         return;
-    year = date_parts_year(&parts).value;
     if (column->years[year]++ == 0 && year == 99)
         take(&column->of_year_99, text);
     if (column->dated == 0 || year < column->year_min)

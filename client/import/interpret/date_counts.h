@@ -46,6 +46,8 @@ struct date_column {
     int year_max;
     bool month_13;           /* as the Ethiopian year has */
     uint64_t maybe_month_13; /* as in 05/13/2015 */
+    bool holds_odd;          /* the rows with an implausible year wait for an answer */
+    bool holds_99;
     struct date_rules rules;
     uint32_t years[DATE_YEARS]; /* as written */
 };
@@ -83,6 +85,8 @@ struct slice date_counts_name(const struct date_columns *columns,
                               const struct date_column *column);
 /* Return the rules that hold before the order and the calendar are decided. */
 struct date_rules date_counts_rules(const struct date_columns *columns, size_t at);
+/* Return the year of a cell as it is written and counted, or -1 if it has none. */
+int date_counts_year(const struct date_columns *columns, struct slice text);
 /* Check whether the user has said that the year comes first. */
 bool date_counts_year_first(const struct date_columns *columns);
 

@@ -3,6 +3,7 @@
 #include "client/import/interpret/date_years.h"
 
 #include "client/base/language.h"
+#include "client/import/interpret/columns.h"
 #include "client/import/languages/vocabulary.h"
 #include "proto/base/date.h"
 
@@ -83,8 +84,10 @@ static enum oddness oddness_of(const struct date_columns *columns,
                : USUAL;
 }
 
-/* Return the most common implausible year as written, or -1 if the years are plausible. */
-static int find_odd_year(const struct date_columns *columns, const struct date_column *column)
+/* Return the most common implausible year as written, or -1 if the years are plausible.
+ * Set `out_is_rare` if only some rows are in doubt, and not the column's calendar. */
+static int find_odd_year(const struct date_columns *columns, const struct date_column *column,
+                         bool *out_is_rare)
 {
     uint64_t counts[ODD + 1] = { 0 };
     int found = -1;
@@ -99,6 +102,7 @@ static int find_odd_year(const struct date_columns *columns, const struct date_c
         if (oddness != USUAL && (found < 0 || column->years[year] >= column->years[found]))
             found = year;
     }
+    *out_is_rare = counts[USUAL] * 2 >= column->dated;
     return counts[ODD] > 0 || counts[ODD_IF_COMMON] * 2 > column->dated ? found : -1;
 }
 
@@ -313,7 +317,7 @@ enum calendar date_years_calendar(const struct date_columns *columns)
 /* --- plausibility ------------------------------------------------------------------------- */
 
 /* An end date in 99 with no others near it is more likely "never" than 1999. */
-static void check_year_99(const struct date_columns *columns, const struct date_column *column)
+static void check_year_99(const struct date_columns *columns, struct date_column *column)
 {
     const struct reading *reading = columns->reading;
     const struct slice name = date_counts_name(columns, column);
@@ -329,12 +333,15 @@ static void check_year_99(const struct date_columns *columns, const struct date_
     questions_sample(reading->questions, sample);
     questions_choice(reading->questions, "empty", sample, "No, it has no end");
     questions_choice_accept(reading->questions, N_("Yes, it ended in 1999"));
+    if ((column->holds_99 = reading->questions->established))
+        questions_only_rejects(reading->questions);
 }
 
-void date_years_check(const struct date_columns *columns, const struct date_column *column)
+void date_years_check(const struct date_columns *columns, struct date_column *column)
 {
     const struct reading *reading = columns->reading;
     const struct slice name = date_counts_name(columns, column);
+    bool is_rare;
     int year;
 
     if (column->unreadable > column->dated) {
@@ -355,10 +362,31 @@ void date_years_check(const struct date_columns *columns, const struct date_colu
         if (column->unreadable < 2 || column->dated > 0)
             questions_only_rejects(reading->questions);
     }
-    if ((year = find_odd_year(columns, column)) >= 0 &&
-        !questions_accepted(reading->questions, reading->map, "unlikely-year"))
+    if ((year = find_odd_year(columns, column, &is_rare)) >= 0 &&
+        !questions_accepted(reading->questions, reading->map, "unlikely-year")) {
         ask_calendar(columns, column, year);
+        if ((column->holds_odd = is_rare && reading->questions->established))
+            questions_only_rejects(reading->questions);
+    }
     check_year_99(columns, column);
+}
+
+bool date_years_doubt_row(const struct date_columns *columns, const struct csv_row *row)
+{
+    for (size_t i = 0; i < columns->count; i++) {
+        const struct date_column *column = &columns->column[i];
+
+        if (!column->holds_odd && !column->holds_99)
+            continue;
+        const int year = date_counts_year(columns, columns_cell(row, column->at));
+
+        if (column->holds_99 && year == 99)
+            return true;
+        if (column->holds_odd && year >= 0 &&
+            oddness_of(columns, column, column->rules.calendar, year) == ODD)
+            return true;
+    }
+    return false;
 }
 
 bool date_years_reach_today(const struct date_columns *columns, size_t at)

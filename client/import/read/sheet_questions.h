@@ -8,7 +8,7 @@
 #include "client/import/read/sheet_rows.h"
 
 /* Copy the map's answers to findings.  An answer that is not valid is asked for again. */
-void sheet_questions_read_answers(const struct import *import, const struct sheet_head *head,
+void sheet_questions_read_answers(struct import *import, const struct sheet_head *head,
                                   struct sheet_findings *findings);
 /* Add a question for each finding that has no answer, and a notice for the others. */
 void sheet_questions_ask(struct import *import, const struct grid_sheet *sheet,

@@ -71,6 +71,8 @@ static void record(const struct writer *writer, struct sheet_finding *finding,
 {
     struct sheet_label *name;
 
+    if (finding->holds)
+        questions_hold_line(&writer->import->questions, row->number);
     if (finding->count == 0) {
         finding->first_line = row->number;
         finding->first_column = column;
@@ -388,13 +390,13 @@ static bool take_row(struct writer *writer, struct screen_row *row)
         if (!names_someone(writer, row))
             return false;
         record(writer, &findings->hidden_rows, row, 0);
-        if (findings->hidden_rows_answer != SHEET_IMPORT)
+        if (findings->hidden_rows_answer != SHEET_IMPORT && !findings->hidden_rows.holds)
             return false;
     }
     if (struck) {
         record(writer, &findings->struck_rows, row, 0);
         if (findings->struck_rows_answer != SHEET_IMPORT &&
-            findings->struck_rows_answer != SHEET_LEFT)
+            findings->struck_rows_answer != SHEET_LEFT && !findings->struck_rows.holds)
             return false;
     }
     separate_from_above(writer, row);

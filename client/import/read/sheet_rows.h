@@ -17,6 +17,7 @@ struct sheet_finding {
     uint64_t count;
     uint64_t first_line;
     size_t first_column;
+    bool holds; /* the rows are written, and wait for the answer */
     struct sheet_label names[QUESTION_SAMPLES_MAX]; /* of the first members */
 };
 
