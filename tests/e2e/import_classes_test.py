@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""An import gives members their classes, and stops to ask only if a person is there."""
+"""An import gives members their classes, and adds nobody while it is open which column has them."""
 
 import json
 import os
@@ -50,9 +50,7 @@ def codes(result, key="questions"):
 
 def check_map(node, page):
     text = graded("Schüler", "Voll", "Senior")
-    result = give(node, text)
-    check(result["added"] == 3 and "no-class-column" in codes(result, "notices"), result)
-    check(stored(node) == [None] * 3, "a script's import goes on as before")
+    check(codes(give(node, text)) == ["which-class"] and not stored(node), "a script adds nobody")
     _, stop = page.send_list(text.encode())
     answers = [x["answer"] for x in stop["questions"][0]["choices"]]
     check(codes(stop) == ["which-class"] and answers == [GRADES[0], "member_class = none"], stop)
@@ -133,10 +131,10 @@ def with_many_words(header, words):
 
 def check_column_of_many_words(node, page):
     text = with_many_words("Tariff", ["Oak", "Elm", "Oak", "Elm and " * 30])
-    check("no-class-column" in codes(give(node, text, options=()), "notices"), "a long cell")
+    equal(codes(give(node, text, options=())), ["which-class"])
     check(codes(page.send_list(text.encode())[1]) == ["which-class"], "a long cell")
     text = with_many_words("Membership type", WORDS)
-    check("no-class-column" in codes(give(node, text, options=()), "notices"), "categories")
+    equal(codes(give(node, text, options=())), ["which-class"])
     check(codes(page.send_list(with_many_words("Employer", WORDS).encode())[1]) == [], "employers")
 
 
@@ -144,7 +142,7 @@ def check_unknown_word_after_many(node):
     result = give(node, with_many_words("Member Class", WORDS[:33] + WORDS[32:33]),
                   *("class student = " + word for word in WORDS[:32]), options=())
     check([(x["code"], x["samples"], x["waits"]) for x in result.get("questions", [])] ==
-          [("unknown-class", [WORDS[32]], True)] and result["rejected"] == 0, result)
+          [("unknown-class", [WORDS[32]], True)] and result["rejected"] == 2, result)
 
 
 def test_classes():
@@ -185,19 +183,22 @@ def test_an_unattended_list_stores_a_consent_once():
                   [["no"] * 3, ["no", "yes", "no"], nothing])
 
 
-def test_a_source_does_not_wait_for_classes():
+def test_only_newcomers_wait_for_classes():
     with Federation() as f, ListServer() as server:
-        f.hq.ctl("classes", "set", "student=no-vote")
-        server.serve(graded("Schüler", "Voll", "Student").encode())
+        text = graded("Schüler", "Voll", "Student")
+        server.serve(text[:text.index("Cid")].encode())
         f.hq.ctl("source", "set", server.link)
-        check(codes(runs(f.hq, added=3)) == ["which-class"], "the question waits")
-        check(stored(f.hq) == [None] * 3, stored(f.hq))
-        server.serve(graded("Schüler", "Voll", "Student").replace("Tariff", "Member Class")
-                     .encode())
-        check(codes(runs(f.hq, "--accept=header")) == ["unknown-class"] * 2, "these wait too")
-        check(stored(f.hq) == [None, None, "student"], "the heading is recognized")
+        runs(f.hq, added=2)
+        f.hq.ctl("classes", "set", "student=no-vote")
+        text = text.replace("active,Voll", "left,Voll")
+        server.serve(text.encode())
+        equal(codes(runs(f.hq, status=4, added=0, changed=1, rejected=1)), ["which-class"])
+        equal(stored(f.hq, "status"), ["active", "left"])
+        server.serve(text.replace("Tariff", "Member Class").encode())
+        equal(codes(runs(f.hq, "--accept=header", status=4, added=1)), ["unknown-class"] * 2)
+        equal((stored(f.hq), stored(f.hq, "Member Class")), ([None, None, "student"], [None] * 3))
 
 
 if __name__ == "__main__":
     main(test_classes, test_an_unattended_list_stores_a_consent_once,
-         test_a_source_does_not_wait_for_classes)
+         test_only_newcomers_wait_for_classes)

@@ -50,6 +50,13 @@ def questions(*args):
     return error["questions"]
 
 
+def waiting(*args):
+    """Return the questions of an import that goes on without some rows."""
+    code, out, err = ctl("--json", *args)
+    check(code == REJECTS, out + err)
+    return json.loads(out)["questions"]
+
+
 def answer_of(question, start):
     return next(c["answer"] for c in question["choices"] if c["answer"].startswith(start))
 
@@ -120,10 +127,10 @@ def test_a_question_about_few_rows():
     code, out, err = ctl("--csv", "import", path)
     check(code == REJECTS and len(out.splitlines()) == 2 and "'left = zork'" in err, out + err)
     check(ctl("-q", "import", path)[2] == "", "-q")
-    out = ctl("import", write("none.csv", "name,status,few", "Ann few,zork,x"))[1]
+    out = ctl("import", write("none.csv", "name,status,few", "Ann few,active,x,y"))[1]
     check("full name" in out and "(empty)" not in out, "a rejected row is not empty: " + out)
     _, shown = on_terminal(["import", path], "q\n")
-    last = re.search(r"(\d+)\) Leave these rows out", shown)[1]
+    last = re.search(r"(\d+)\) Decide later", shown)[1]
     code, shown = on_terminal(["import", path, "--apply"], last + "\n")
     check(code == REJECTS and member("Bob few") and not member("Ann few"), shown)
 
@@ -250,7 +257,8 @@ def test_an_answer_stays_with_its_column():
         question, = questions("import", people(name, "status,newsletter", word + "," + word))
         check(question["column"] == "newsletter", question)
     applies(people("gone", "newsletter,deceased", "zork,no"), "no =")
-    check(questions("import", people("gone", "newsletter,deceased", "zork,zork")), "deceased")
+    check('"column":"deceased"' in ctl("--json", "import",
+                                       people("gone", "newsletter,deceased", "zork,zork"))[1], "asked")
 
 
 def test_a_column_without_a_name_can_be_kept():
@@ -292,7 +300,8 @@ def test_a_name_is_not_remembered():
                      "Bob Fee,bf@example.org,%d" % fee, "Cid Fee,cf@example.org,%d" % fee,
                      "Quennevat,,%d" % (3 * fee))
 
-    applies(path(10), "individual")
+    answer = answer_of(waiting("import", path(10))[0], "individual")
+    check(ctl("import", path(10), "--apply", "--answer", answer)[0] == OK, "applied")
     code, _, err = ctl("import", path(20))
     check(code == OK and member("Quennevat") and "individual = " in err, err)
     remembered = err.split("individual = ")[1].split("To change one")[0]

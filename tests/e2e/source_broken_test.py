@@ -6,7 +6,7 @@ import json
 import os
 import time
 
-from api import Api, new_token
+from api import Api, equal, new_token
 from federation import Federation, check, main
 from list_server import HEADER, SECRET, ListServer, alarms, list_of, people, runs, stops
 from page_server import page_of
@@ -86,13 +86,11 @@ def test_new_and_moved_columns():
         node.ctl("source", "set", server.link)
         runs(node, "--answer", "pending = zorp", added=20)
         serve(20, "city,status", "Lyon,zorp")
-        runs(node, outcome="unchanged", left_out=["city"])
-        check(alarms(node, "notices") == ["source-columns"], "the notice")
+        runs(node, changed=20, left_out=[])
         serve(21, "status,Team,city", "zorp,Choir,Lyon")
-        runs(node, added=1, changed=0, left_out=["Team", "city"])
-        check(member(node, 20)["status"] == "pending", "the remembered answer")
-        runs(node, "--accept", "header", changed=21, left_out=[])
-        check(alarms(node, "notices") == [], "the notice stays")
+        runs(node, added=1, changed=20, left_out=[])
+        equal([member(node, 20)[x] for x in ("status", "Team")], ["pending", "Choir"])
+        equal(alarms(node) + alarms(node, "notices"), [])
         serve(21, "status,city", "zorp,Lyon")
         stops(node, "header")
 

@@ -37,6 +37,14 @@ def choices(result, code="no-end"):
     return {x["answer"]: x["label"] for x in question["choices"]}
 
 
+def stopped(c, listed, *options):
+    """Import a list in which every row must wait."""
+    before = members(c.node)
+    result = look(c, listed, "--apply", *options)
+    check("error" in result and members(c.node) == before, result)
+    return result
+
+
 def standing(c):
     return dict(collections.Counter((x["status"], x.get("expires")) for x in members(c.node)))
 
@@ -92,11 +100,13 @@ def test_at_a_terminal(c):
 
 
 @story
-def test_a_script_goes_on(c):
-    result = load(c.node, rows(c, "Amount"))
+def test_a_script_adds_nobody_without_an_end(c):
+    choices(stopped(c, rows(c, "Amount")))
+    load(c.node, [{**rows(c)[0], "Paid until": THIS}])
+    result = load(c.node, rows(c, "Amount"), exits=4)
     check(result["questions"][0]["waits"] and alarm(c.node, "list-question"), result)
-    equal(standing(c), {("active", None): 12})
-    result = load(c.node, rows(c, "Amount"), *BY_AMOUNT, *UNTIL, "--answer", "accept = most-lapse")
+    equal(standing(c), {("active", THIS): 1})
+    result = load(c.node, rows(c, "Amount"), *BY_AMOUNT, *UNTIL)
     check("questions" not in result, result)
     equal(standing(c), {("active", THIS): 4, ("lapsed", None): 8})
     check(not alarm(c.node, "list-question"), "and no longer reported")
@@ -123,8 +133,8 @@ def test_across_a_new_year(c):
 @story
 def test_a_date_holds_only_for_the_same_columns(c):
     load(c.node, [{**x, "City": "Metz"} for x in rows(c)[:6]], *UNTIL)
-    choices(load(c.node, [{**x, "City": "Metz", "Phone": ""} for x in rows(c)]))
-    equal(standing(c), {("active", THIS): 6, ("active", None): 6})
+    choices(load(c.node, [{**x, "City": "Metz", "Phone": ""} for x in rows(c)], exits=4))
+    equal(standing(c), {("active", THIS): 6})
 
 
 @story
@@ -132,8 +142,8 @@ def test_changed_columns_are_asked_about_again(c):
     load(c.node, rows(c, "Amount")[:9], *BY_AMOUNT, *UNTIL)
     listed = [{**x, "Campaign": "roof"} for x in rows(c, "Amount", ("25", "25", ""))]
     choices(load(c.node, listed[:9]))
-    load(c.node, listed)
-    equal(standing(c), {("active", THIS): 3, ("lapsed", None): 6, ("active", None): 3})
+    load(c.node, listed, exits=4)
+    equal(standing(c), {("active", THIS): 3, ("lapsed", None): 6})
 
 
 @story
@@ -148,9 +158,9 @@ def test_a_newcomer_in_a_list_of_addresses(c):
     equal(standing(c), {("active", THIS): 11, ("lapsed", "2029-12-31"): 1})
     c.node.federation.pass_to("2032-01-10 12:00")
     listed = [*rows(c), {**rows(c)[0], "Name": "Ida Graf", "E-mail": "ida@example.org"}]
-    check(choices(load(c.node, listed))["paid_until = " + NEXT].endswith("all 1"), "a script")
-    equal(undated(c.node), ["Ida Graf"])
-    equal(load(c.node, listed, "--answer", "paid_until = " + NEXT)["changed"], 1)
+    check(choices(load(c.node, listed, exits=4))["paid_until = " + NEXT].endswith("all 1"), "held")
+    equal(undated(c.node), [])
+    equal(load(c.node, listed, "--answer", "paid_until = " + NEXT)["added"], 1)
     equal(undated(c.node), [])
 
 
@@ -231,8 +241,7 @@ def test_a_date_is_checked_and_spares_leavers(c):
 
 @story
 def test_a_missing_column_makes_nobody_paid(c):
-    choices(load(c.node, rows(c, "Sum"), *BY_AMOUNT, *UNTIL))
-    equal(standing(c), {("active", None): 12})
+    choices(stopped(c, rows(c, "Sum"), *BY_AMOUNT, *UNTIL))
 
 
 @story
@@ -274,7 +283,7 @@ def test_a_late_payer(c):
 
 @story
 def test_list_and_fix(c):
-    load(c.node, rows(c)[:5])
+    load(c.node, rows(c)[:5], "--answer", "paid_until = none")
     ids = {x["name"]: x["id"] for x in members(c.node)}
     life, dated, lapsed, *others = (x["name"] for x in c.people[:5])
     for name, edit in (life, "expires=life"), (dated, "expires=" + NEXT), (lapsed, "status=lapsed"):

@@ -24,7 +24,7 @@ static bool is_in_doubtful_place(const struct import *import)
     const struct csv_row *row = import->file_row;
 
     return questions_holds_line(&import->questions, row->line) ||
- sections_doubt_row(&survey->sections, row->line) ||
+           sections_doubt_row(&survey->sections, row->line) ||
            (sections_doubt_heading(&survey->sections, row->line) &&
             columns_cell(row, survey_find(survey, HOLDS_STATUS)).size == 0 &&
             values_row_status(import->row_values)->status != MEMBER_LEFT);

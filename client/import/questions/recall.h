@@ -18,7 +18,8 @@ struct recall {
     bool trial;      /* only open the file, silently */
     bool confirmed;  /* result of a trial: the remembered map has all the lines */
     bool again;      /* result of another attempt: answers were recalled, so try again */
-    bool holds_rows; /* no remembered answer was found, so a sheet's questions hold their rows */
+    bool
+        holds_rows; /* no remembered answer was found, so a sheet's questions hold their rows */
     struct import_outcome outcome;
 };
 

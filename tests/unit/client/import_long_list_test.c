@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* import_long_list_test.c - Check that the end of a long list is read like its beginning.
  *
- * What is found there stops only an import that a person runs. */
+ * What is found there holds its rows, whoever runs the import. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -10,20 +10,20 @@
 
 #include <cmocka.h>
 
+#include "client/import/interpret/row_status.h"
+#include "client/import/interpret/sections.h"
 #include "client/import/interpret/values.h"
 #include "import_fixture.h"
 
 #define LINES_MAX 2100
 #define TEXT_SIZE 4096
 
-enum runner { BY_PERSON, UNATTENDED };
-
 static char lines[LINES_MAX][80];
 static size_t line_count;
 
 /* The result of read_list(). */
 static char asked[TEXT_SIZE];     /* "?code" for a question that stops, "~code" if it waits */
-static char cells[LINES_MAX][32]; /* "skipped" for a row that is no member */
+static char cells[LINES_MAX][32]; /* or "skipped" or "held" */
 
 __attribute__((format(printf, 1, 2))) static void add(const char *format, ...)
 {
@@ -61,6 +61,7 @@ static void add_member(const char *rest)
 static void note_cell(struct values *values, const struct csv_row *row, const char *field)
 {
     const struct csv_row *header = values_header(values);
+    const struct sections *sections = &values_reading(values)->survey->sections;
     char *cell = cells[row->line - 1];
 
     row = values_row(values, row);
@@ -69,6 +70,9 @@ static void note_cell(struct values *values, const struct csv_row *row, const ch
             assert_true(slice_copy_text(row->cells[i], cell, sizeof cells[0]));
     if (values_stray(values) != STRAY_NONE)
         (void)snprintf(cell, sizeof cells[0], "skipped");
+    else if (values_row_status(values)->in_doubt || sections_doubt_row(sections, row->line) ||
+             sections_doubt_heading(sections, row->line))
+        (void)snprintf(cell, sizeof cells[0], "held");
 }
 
 static void note_questions(const json_t *list)
@@ -89,10 +93,10 @@ static void note_questions(const json_t *list)
     }
 }
 
-static void read_list(enum runner runner, const char *answers, const char *field)
+static void read_list(const char *answers, const char *field)
 {
     static struct column_map map;
-    struct questions questions = { .unattended = runner == UNATTENDED };
+    struct questions questions = { .unattended = true };
     struct notices notices = { 0 };
     struct values_question question;
     char reason[MAP_REASON_SIZE];
@@ -148,20 +152,14 @@ static const char *make_towns(int count, int answered)
 static void test_headings(void **state)
 {
     (void)state;
-    read_list(BY_PERSON, make_towns(85, 85), "status");
+    read_list(make_towns(85, 85), "status");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(2), "");
     assert_string_equal(from_end(0), "left");
-    read_list(BY_PERSON, make_towns(85, 32), "status");
-    assert_string_equal(asked, "?section-heading");
-    read_list(UNATTENDED, make_towns(85, 31), "status");
-    assert_non_null(strstr(asked, "?section-heading"));
-
-    /* The towns do not count toward the limit of the question "many-headings". */
-    read_list(UNATTENDED, make_towns(200, 32), "status");
+    read_list(make_towns(200, 32), "status");
     assert_string_equal(asked, "~section-heading");
-    assert_string_equal(from_end(5), "skipped");
-    assert_string_equal(from_end(2), "");
+    assert_string_equal(cells[2], "");
+    assert_string_equal(from_end(2), "held");
     assert_string_equal(from_end(0), "left");
 }
 
@@ -176,9 +174,10 @@ static void test_towns_below_former_members(void **state)
         for (int member = 0; member < 4; member++)
             add_member("FR");
     }
-    read_list(UNATTENDED, "left = Former members", "status");
+    read_list("left = Former members", "status");
     assert_string_equal(asked, "~section-heading");
-    assert_string_equal(from_end(0), "left");
+    assert_string_equal(cells[2], "");
+    assert_string_equal(from_end(0), "held");
 }
 
 static void test_heading_after_bare_names(void **state)
@@ -192,18 +191,29 @@ static void test_heading_after_bare_names(void **state)
     }
     add("Zorkit||");
     add_member("FR");
-    read_list(UNATTENDED, "left = Zorkit", "status");
+    read_list("left = Zorkit", "status");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(0), "left");
 
     /* Only bare names follow this heading. */
     add("Former members||");
     add("Bo Roy||");
-    read_list(UNATTENDED, "empty = Zorkit", "status");
+    read_list("empty = Zorkit", "status");
     assert_string_equal(asked, "~section-heading");
+    assert_string_equal(from_end(0), "held");
+
+    /* Nearly every row has only a name. */
+    begin("name|email|country");
+    add_member("FR");
+    for (int i = 0; i < 300; i++)
+        add("Bo %s||", word(i));
+    add("Former members||");
+    add_member("FR");
+    read_list("", "name");
+    assert_string_equal(from_end(0), "held");
 }
 
-static void test_more_headings_than_the_limit(void **state)
+static void test_many_headings(void **state)
 {
     (void)state;
     begin("name|email|country");
@@ -212,25 +222,23 @@ static void test_more_headings_than_the_limit(void **state)
         for (int member = 0; member < 3; member++)
             add_member("FR");
     }
-    read_list(UNATTENDED, "", "name");
+    read_list("", "name");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(3), "skipped");
     add("Zorkit members||");
     add_member("FR");
-    read_list(BY_PERSON, "", "status");
-    assert_string_equal(asked, "?section-heading");
-    read_list(UNATTENDED, "", "status");
+    read_list("", "status");
     assert_string_equal(asked, "~section-heading");
-    read_list(UNATTENDED, "left = Zorkit members", "status");
+    assert_string_equal(from_end(2), "");
+    assert_string_equal(from_end(0), "held");
+    read_list("left = Zorkit members", "status");
     assert_string_equal(from_end(0), "left");
 }
 
-/* The last heading within the limit must not give its status to the rest of the list. */
-static void test_headings_beyond_the_limit_set_the_status(void **state)
+static void test_many_headings_set_the_status(void **state)
 {
     static const char answers[] = "left = Former members\n"
-                                  "empty = Active members\n"
-                                  "accept = many-headings";
+                                  "empty = Active members";
 
     (void)state;
     begin("name|email|country");
@@ -241,7 +249,7 @@ static void test_headings_beyond_the_limit_set_the_status(void **state)
         add("Former members||");
         add_member("FR");
     }
-    read_list(UNATTENDED, answers, "status");
+    read_list(answers, "status");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(2), "");
     assert_string_equal(from_end(1), "skipped");
@@ -255,26 +263,24 @@ static void test_total_of_billions(void **state)
     for (int i = 0; i < 1200; i++)
         add_member("Rp 2.500.000,00");
     add("Sakabehe||Rp 3.000.000.000,00");
-    read_list(BY_PERSON, "no_payments = Fee", "name");
-    assert_string_equal(asked, "?total-row");
-    read_list(UNATTENDED, "no_payments = Fee", "name");
+    read_list("no_payments = Fee", "name");
     assert_string_equal(asked, "~total-row");
-    assert_string_equal(from_end(0), "skipped");
+    assert_string_equal(from_end(0), "held");
 
     begin("name|email|Fee");
     for (int i = 0; i < 4; i++)
         add_member("Rp 2.500.000,00");
     add("Sakabehe||Rp 10.000.000,00");
-    read_list(UNATTENDED, "no_payments = Fee", "name");
+    read_list("no_payments = Fee", "name");
     assert_string_equal(asked, "~total-row");
-    assert_string_equal(from_end(0), "skipped");
+    assert_string_equal(from_end(0), "held");
 
     /* A long number that is no sum does not make a total of someone with a single name. */
     begin("name|email|Account");
     for (int i = 0; i < 20; i++)
         add_member("4400123456");
     add("Sukarno||4400123457");
-    read_list(BY_PERSON, "", "name");
+    read_list("", "name");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(0), "Sukarno");
 
@@ -283,8 +289,8 @@ static void test_total_of_billions(void **state)
     for (int i = 0; i < 20; i++)
         add_member(i == 3 ? "4400123456" : "0");
     add("Sukarno||4400123456");
-    read_list(UNATTENDED, "", "name");
-    assert_string_equal(from_end(0), "Sukarno");
+    read_list("", "name");
+    assert_string_equal(from_end(0), "held");
 }
 
 static void make_total(int members)
@@ -298,26 +304,22 @@ static void make_total(int members)
 static void test_total(void **state)
 {
     (void)state;
-    make_total(1999);
-    read_list(UNATTENDED, "no_payments = Fee", "name");
-    assert_string_equal(asked, "?total-row");
     make_total(2000);
-    read_list(BY_PERSON, "no_payments = Fee", "name");
-    assert_string_equal(asked, "?total-row");
-    read_list(UNATTENDED, "no_payments = Fee", "name");
+    read_list("no_payments = Fee", "name");
     assert_string_equal(asked, "~total-row");
-    assert_string_equal(from_end(0), "skipped");
-    read_list(UNATTENDED, "no_payments = Fee\nempty = Yhteensa", "name");
+    assert_string_not_equal(from_end(1), "held");
+    assert_string_equal(from_end(0), "held");
+    read_list("no_payments = Fee\nempty = Yhteensa", "name");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(0), "skipped");
 
-    /* A firm without an address only looks like a total. */
+    /* A firm without an address may be a total too. */
     begin("name|email|Fee");
     for (int i = 0; i < 2000; i++)
         add_member("10");
     add("Siemens||250");
-    read_list(UNATTENDED, "no_payments = Fee", "name");
-    assert_string_equal(from_end(0), "Siemens");
+    read_list("no_payments = Fee", "name");
+    assert_string_equal(from_end(0), "held");
 }
 
 static void test_unpaid_after_many_amounts(void **state)
@@ -331,7 +333,7 @@ static void test_unpaid_after_many_amounts(void **state)
         add_member(amount);
     }
     add_member("0");
-    read_list(UNATTENDED, "paid = Paid\nlapsed = 0 in Paid", "status");
+    read_list("paid = Paid\nlapsed = 0 in Paid", "status");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(1), "");
     assert_string_equal(from_end(0), "lapsed");
@@ -344,11 +346,11 @@ static void test_kind_after_many_categories(void **state)
     for (int i = 0; i < 32; i++)
         add_member(word(i));
     add_member("Corporate");
-    read_list(BY_PERSON, "", "kind");
-    assert_string_equal(asked, "?which-kind");
-    read_list(UNATTENDED, "", "kind");
+    read_list("", "kind");
     assert_string_equal(asked, "~which-kind");
-    read_list(BY_PERSON, "organization = Corporate in Category", "kind");
+    assert_string_equal(from_end(1), "");
+    assert_string_equal(from_end(0), "held");
+    read_list("organization = Corporate in Category", "kind");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(0), "organization");
 }
@@ -365,9 +367,26 @@ static void test_deceased_after_many_statuses(void **state)
                        "active = %s\n", word(i));
     }
     add_member("Deceased");
-    read_list(UNATTENDED, answers, "Reason for leaving");
+    read_list(answers, "Reason for leaving");
     assert_string_equal(asked, "");
     assert_string_equal(from_end(0), "Deceased");
+}
+
+static void test_unknown_consent_after_many_dates(void **state)
+{
+    char date[16];
+
+    (void)state;
+    begin("name|email|Opted out");
+    for (int i = 0; i < 40; i++) {
+        (void)snprintf(date, sizeof date, "20%02d-%02d-14", 10 + i / 12, 1 + i % 12);
+        add_member(date);
+    }
+    add_member("zork");
+    read_list("", "mail");
+    assert_string_equal(asked, "~unknown-value");
+    assert_string_equal(from_end(1), "no");
+    assert_string_equal(from_end(0), "held");
 }
 
 static void make_remark(const char *header, int others)
@@ -393,17 +412,14 @@ static void test_remark_after_many_values(void **state)
 
     (void)state;
     for (size_t i = 0; i < COUNT_OF(headers); i++) {
-        make_remark(headers[i], 62);
-        read_list(UNATTENDED, "", "status");
-        assert_string_equal(asked, "?remark");
         make_remark(headers[i], 100);
-        read_list(BY_PERSON, "", "status");
-        assert_string_equal(asked, "?remark");
-        read_list(UNATTENDED, "", "status");
+        read_list("", "status");
         assert_string_equal(asked, "~remark");
+        assert_string_equal(from_end(1), "");
+        assert_string_equal(from_end(0), "held");
         (void)snprintf(answer, sizeof answer, "left = died in May in %s",
                        strrchr(headers[i], '|') + 1);
-        read_list(UNATTENDED, answer, "status");
+        read_list(answer, "status");
         assert_string_equal(asked, "");
         assert_string_equal(from_end(0), "left");
     }
@@ -415,13 +431,14 @@ int main(void)
         cmocka_unit_test(test_headings),
         cmocka_unit_test(test_towns_below_former_members),
         cmocka_unit_test(test_heading_after_bare_names),
-        cmocka_unit_test(test_more_headings_than_the_limit),
-        cmocka_unit_test(test_headings_beyond_the_limit_set_the_status),
+        cmocka_unit_test(test_many_headings),
+        cmocka_unit_test(test_many_headings_set_the_status),
         cmocka_unit_test(test_total_of_billions),
         cmocka_unit_test(test_total),
         cmocka_unit_test(test_unpaid_after_many_amounts),
         cmocka_unit_test(test_kind_after_many_categories),
         cmocka_unit_test(test_deceased_after_many_statuses),
+        cmocka_unit_test(test_unknown_consent_after_many_dates),
         cmocka_unit_test(test_remark_after_many_values),
     };
 
