@@ -7,6 +7,7 @@
 #include "daemon/members/authors.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "daemon/upgrade/steps.h"
@@ -176,5 +177,6 @@ enum status upgrade_note_form(struct node *node)
         status = typed_records_get_member(node, id, values)
                      ? convert_note(txn, id)
                      : store_put_edit_note(txn, id, SLICE_NONE);
-    return status == NOT_FOUND ? OK : status;
+    /* Older versions did not count their exports, so one of any age may be out. */
+    return status == NOT_FOUND ? store_put_meta_uint(txn, META_EXPORTS_SINCE, 1) : status;
 }

@@ -115,6 +115,12 @@ enum exit_code bases_send(struct import *import)
     /* A source only checks a list that is unchanged, and may yet refuse any other. */
     if (!import->apply && counts->added + counts->changed + counts->waiting > 0)
         return EXIT_OK;
+    if (import->apply && values_exported(import->row_values) &&
+        columns_place(&import->columns, "updated") == COLUMN_NONE) {
+        struct slice reply;
+
+        exit_code = session_ask_raw(import->session, "export.imported", &reply);
+    }
     mp_writer_init_heap(&items, CONTROL_SIZE_MAX);
     for (uint64_t at = 0; at < spool->size && exit_code == EXIT_OK;) {
         struct slice item;

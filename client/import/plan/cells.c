@@ -156,8 +156,6 @@ static void read_row(struct import *import, const struct csv_row *row, bool know
         /* The plan also shows a status that only follows from the end date. */
         field->changes = change != NULL && !slice_equal(field->value, field->stored) &&
                          (at != THREE_WAY_STATUS || field->value.size > 0);
-        field->is_custom =
-            column->rule == NULL && column->classes == NULL && column->chapters == NULL;
         field->unnoted = known && change == NULL && !slice_equal(field->value, field->stored) &&
                          (import->mode != PLAN_UPDATE ||
                           (column->classes != NULL && import->plan.unknown_class));
@@ -175,14 +173,13 @@ void cells_read_new(struct import *import, const struct csv_row *row)
     read_row(import, row, false);
 }
 
-/* Return when an export was made, or 0.  Beside "seq", "updated" is the member's own time. */
-static int64_t exported_s(const struct import *import, const struct csv_row *row)
+static int64_t updated_s(const struct import *import, const struct csv_row *row)
 {
     const size_t updated = columns_place(&import->columns, "updated");
 
-    if (updated == COLUMN_NONE || columns_place(&import->columns, "seq") != COLUMN_NONE)
-        return 0;
-    return recency_seconds(columns_cell(row, updated), DATES_UNDECIDED);
+    return updated == COLUMN_NONE
+               ? 0
+               : recency_seconds(columns_cell(row, updated), DATES_UNDECIDED);
 }
 
 static void read_note(struct import *import, const struct csv_row *row,
@@ -192,12 +189,18 @@ static void read_note(struct import *import, const struct csv_row *row,
 
     existing_note(member, &cells->note);
     cells->row.is_export = columns_cell(row, import->columns.id).size > 0;
-    const int64_t read_s = cells->row.is_export ? exported_s(import, row) : 0;
+    const int64_t read_s = cells->row.is_export ? updated_s(import, row) : 0;
 
     cells->row.number = row->line;
     cells->row.recovered = member->recovered;
+    cells->row.exports_since_ms = cells->exports_since_ms;
     if (read_s <= 0)
         return;
+    /* Beside "seq", the column has the time of the member's last change that others see. */
+    if (columns_place(&import->columns, "seq") != COLUMN_NONE) {
+        cells->row.exports_since_ms = (uint64_t)(read_s + 1) * 1000;
+        return;
+    }
     cells->row.read_ms = (uint64_t)read_s * 1000;
     cells->row.saved_s = (uint32_t)read_s;
     cells->row.is_current =
