@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/commands/command.h"
+#include "client/commands/import_export/review_groups.h"
 #include "client/commands/usage.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -164,6 +165,12 @@ static void offer_chapters(const struct typed *typed, struct slice lead)
     json_decref(args);
 }
 
+static void offer_groups(const struct typed *typed)
+{
+    for (size_t i = 0; review_group_code(i) != NULL; i++)
+        offer_text(typed, review_group_code(i), "");
+}
+
 static void offer_kinds(const struct typed *typed, struct slice lead)
 {
     for (int kind = KIND_NONE + 1; kind < KIND_COUNT; kind++)
@@ -213,6 +220,8 @@ static void offer_choice(const struct typed *typed, struct slice option, struct 
     else if (slice_is_text(choice, "FILE") || slice_is_text(choice, "SOCKET") ||
              slice_is_text(choice, "DIR"))
         puts(":");
+    else if (slice_is_text(choice, "GROUP") && option.size == 0)
+        offer_groups(typed);
     else if (slice_is_text(choice, "FIELD=VALUE...") || slice_is_text(choice, "FIELD=TIER..."))
         offer_fields(typed, slice_is_text(choice, "FIELD=TIER..."));
     else if (slice_is_text(option, "--kind"))

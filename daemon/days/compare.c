@@ -5,6 +5,7 @@
 #include "daemon/days/counting.h"
 #include "daemon/io/store.h"
 #include "daemon/members/maps.h"
+#include "daemon/members/review_counts.h"
 #include "daemon/records/census.h"
 #include "daemon/records/member_scan.h"
 #include "daemon/sync/list_reports.h"
@@ -67,6 +68,7 @@ enum status compare_count(struct node *node, uint32_t feed, int32_t date,
     memcpy(out->tally.head, mark->hash, HASH_SIZE);
     randombytes_buf(out->salt, SALT_SIZE);
     out->open_question = feed == node->feeds->own && maps_have_question(node);
+    out->in_review = feed == node->feeds->own ? review_counts_get(node).counted : 0;
     out->private_dates = feed == node->feeds->own && counting_has_private_dates(node);
     out->stale_list = list_reports_stale_on(node, feed, date, &out->list_read_s);
     return read_census(node, stored->tier[TIER_FEDERATION].generation, out);

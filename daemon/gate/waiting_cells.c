@@ -166,14 +166,10 @@ void waiting_drop(struct waiting *waiting, size_t at)
 
 enum wait_reason waiting_reason(const struct waiting *waiting)
 {
-    static const enum wait_reason order[] = { WAIT_SUBSCRIBES, WAIT_RETURNS, WAIT_SHORTENS,
-                                              WAIT_PAID,       WAIT_EMPTIED, WAIT_BOTH,
-                                              WAIT_FORMER };
-
-    for (size_t rank = 0; rank < COUNT_OF(order); rank++)
+    for (size_t rank = 0; rank < WAIT_RANKS; rank++)
         for (size_t i = 0; i < waiting->count; i++)
-            if (waiting->cells[i].reason == order[rank])
-                return order[rank];
+            if (waiting->cells[i].reason == wait_reason_of_rank(rank))
+                return waiting->cells[i].reason;
     return WAIT_UNKNOWN;
 }
 

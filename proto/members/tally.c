@@ -236,6 +236,8 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
         mp_write_text(writer, "groups");
         mp_write_raw(writer, record->groups);
     }
+    if (record->in_review != 0)
+        mp_write_key_uint(writer, "in_review", record->in_review);
     if (!sodium_is_zero((const uint8_t *)record->linked.by_status,
                         sizeof record->linked.by_status) &&
         detail.size <= RECORD_SIZE_MAX / 4) {
@@ -281,6 +283,7 @@ enum status tally_record_read(struct slice value, struct tally_record *out)
     out->chapters = mp_map_get(value, "chapters");
     out->groups = mp_map_get(value, "groups");
     (void)mp_map_get_uint(value, "waiting", &out->waiting);
+    (void)mp_map_get_uint(value, "in_review", &out->in_review);
     if (tally_read(out->envelope, &out->tally) != OK)
         return INVALID;
     out->breakdown = binary_of(value, "breakdown");

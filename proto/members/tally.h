@@ -52,6 +52,7 @@ struct tally_record {
     struct figures figures;
     struct figures linked; /* the linked members in `figures`; zeros if that is not stated */
     bool open_question;    /* an imported list had a question that nobody had answered */
+    uint64_t in_review;    /* the waiting rows whose answers could change the count */
     bool private_dates;    /* the chapter showed its end dates to nobody */
     bool stale_list;       /* the scheduled import had not read its list lately */
     uint64_t list_read_s;  /* then the time of its last read, or 0 */

@@ -16,6 +16,16 @@ static const struct {
     [WAIT_SUBSCRIBES] = { "subscribes", "the list subscribes someone who had refused mail" },
 };
 
+enum wait_reason wait_reason_of_rank(size_t rank)
+{
+    static const enum wait_reason order[] = { WAIT_SUBSCRIBES, WAIT_RETURNS, WAIT_SHORTENS,
+                                              WAIT_PAID,       WAIT_EMPTIED, WAIT_BOTH,
+                                              WAIT_FORMER,     WAIT_UNKNOWN };
+
+    static_assert(sizeof order / sizeof *order == WAIT_RANKS);
+    return order[rank];
+}
+
 const char *wait_reason_code(enum wait_reason reason)
 {
     return reasons[reason].code;

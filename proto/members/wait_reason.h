@@ -3,6 +3,7 @@
 #ifndef CHAPTERD_PROTO_WAIT_REASON_H
 #define CHAPTERD_PROTO_WAIT_REASON_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 /* Notes store these numbers (base.h), so add new ones last. */
@@ -19,9 +20,12 @@ enum wait_reason : uint8_t {
     WAIT_REASONS
 };
 
+#define WAIT_RANKS (WAIT_REASONS - 1)
+/* Return the reasons, the most serious first. */
+enum wait_reason wait_reason_of_rank(size_t rank);
 /* Return the word that JSON and `import review` use. */
 const char *wait_reason_code(enum wait_reason reason);
-/* Return a clause in English. */
+/* Return a clause in English, which the client may translate. */
 const char *wait_reason_text(enum wait_reason reason);
 
 #endif

@@ -26,6 +26,9 @@ static const struct {
     { "similar", "like a member",
       "an applicant has a member's name or e-mail address, and may count twice. The chapter "
       "answers any question in import review, and approves or declines the applicant." },
+    { "in_review", "in review",
+      "imported rows waited for an answer that could change the count. That node runs import "
+      "review." },
     { "no_home", "no home",
       "active at HQ but without a home chapter, so billed nowhere. Ask the chapter why, and "
       "then change the status or applies_to at HQ." },

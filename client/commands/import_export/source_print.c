@@ -76,7 +76,7 @@ static void print_state(const struct options *options, const json_t *source)
                    json_count(source, "rejected"), json_count(source, "missing"));
     if (json_count(source, "kept") != 0)
         print_advice(
-            "", "stale cells: %lld not imported. To list them, run: %s source run --dry-run",
+            "", "unchanged cells that differ: %lld. To list them, run: %s source run --dry-run",
             json_count(source, "kept"), options->program);
     if (json_count(source, "import_id") != 0)
         print_line("last change: import %lld (warnings: %lld)", json_count(source, "import_id"),
@@ -171,6 +171,8 @@ static void print_success(const struct options *options, const struct source_run
             differing, words_plural(differing, "member was", "members were"));
     if (!run->dry)
         import_print_kept_count(counts->kept);
+    if (!run->dry && !run->unchanged)
+        import_print_waiting_count(options, counts->waiting, true);
     if (run->pass.number != 0)
         print_advice("", "this is import %" PRIu64 ". To undo it, run: %s import undo %" PRIu64,
                      run->pass.number, options->program, run->pass.number);
@@ -193,13 +195,14 @@ static json_t *describe_run(const struct source_run *run)
                                                  : "imported";
 
     return json_pack(
-        "{s:s, s:s?, s:I, s:I, s:I, s:I, s:I, s:o?, s:I, s:I}", "outcome", outcome, "cause",
-        run->stop == STOP_NONE ? NULL : source_stop_words(run->stop)->name, "added",
+        "{s:s, s:s?, s:I, s:I, s:I, s:I, s:I, s:o?, s:I, s:I, s:I}", "outcome", outcome,
+        "cause", run->stop == STOP_NONE ? NULL : source_stop_words(run->stop)->name, "added",
         (json_int_t)changes->added, "changed", (json_int_t)changes->changed, "lapsed",
         (json_int_t)changes->lapsed, "rejected", (json_int_t)counts->rejected, "missing",
         (json_int_t)counts->absent, "import_id",
         run->pass.number == 0 ? NULL : json_integer((json_int_t)run->pass.number), "removed",
-        (json_int_t)changes->removed, "kept", (json_int_t)counts->kept);
+        (json_int_t)changes->removed, "kept", (json_int_t)counts->kept, "waiting",
+        (json_int_t)counts->waiting);
 }
 
 static void report_stop(const struct options *options, const struct source_run *run)

@@ -60,7 +60,7 @@ static void tell(struct import *import, uint64_t line, size_t at)
         notices_add(&import->notices, line, label, CHANGES_WAIT,
                     "%s stays \"%.*s\" until somebody accepts \"%.*s\", because %s", label,
                     READING_TEXT(cell.here), READING_TEXT(cell.file),
-                    wait_reason_text(field->reason));
+                    _(wait_reason_text(field->reason)));
     else
         notices_add(&import->notices, line, label, NOTICE_EMPTY_KEPT,
                     "the empty cell in \"%s\" deletes nothing, so the member keeps the value. "

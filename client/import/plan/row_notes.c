@@ -40,14 +40,6 @@ static bool has_ended(const struct import *import, const struct csv_row *row)
            expires < import->plan.statuses.today;
 }
 
-static bool replaces_value(const struct plan *plan)
-{
-    for (size_t i = 0; i < plan->change_count; i++)
-        if (plan->changes[i].old.size > 0)
-            return true;
-    return false;
-}
-
 bool row_notes_drops_chapter(const struct import *import)
 {
     for (size_t i = 0; i < import->plan.change_count; i++) {
@@ -72,8 +64,6 @@ void row_notes_count(struct row_notes *notes, const struct import *import,
     count_if(notes, ROW_NAMESAKE, verdict->namesake && plan->action == PLAN_ADD, import);
     if (member == NULL)
         return;
-    count_if(notes, ROW_RECOVERED,
-             member->recovered && import->mode == PLAN_UPDATE && replaces_value(plan), import);
     count_if(notes, ROW_WITHDRAWN, row_notes_drops_chapter(import), import);
     count_if(notes, ROW_UNSUBSCRIBED,
              columns->mail != COLUMN_NONE && mail_is_refused(import->values[columns->mail]) &&
@@ -97,15 +87,6 @@ void row_notes_tell(const struct row_notes *notes, struct import *import)
 {
     const uint64_t *count = notes->count;
 
-    if (count[ROW_RECOVERED] > 0)
-        notices_add(
-            &import->notices, 0, NULL, "replaces-recovered",
-            ngettext("%" PRIu64 " row replaces values that came back after the recovery "
-                     "and may be newer than the file. See row %s",
-                     "%" PRIu64 " rows replace values that came back after the recovery "
-                     "and may be newer than the file. The first is row %s",
-                     count[ROW_RECOVERED]),
-            count[ROW_RECOVERED], notes->first[ROW_RECOVERED]);
     if (count[ROW_WITHDRAWN] > 0)
         notices_add(&import->notices, 0, NULL, "leaves-chapter",
                     ngettext("%" PRIu64 " person is taken out of a chapter, which ends the "

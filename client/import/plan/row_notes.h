@@ -16,7 +16,6 @@ enum row_note {
     ROW_PENDING,      /* an applicant, and the row gives no status */
     ROW_UNSUBSCRIBED, /* the row accepts mail, but the member keeps mail=no */
     ROW_WITHDRAWN,    /* at HQ, the row drops a chapter that the person has applied to */
-    ROW_RECOVERED,    /* the row replaces a value that a recovery has brought back */
     ROW_NOTE_COUNT
 };
 

@@ -24,6 +24,7 @@
 #include "proto/members/bill.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #define TWICE_MAX 1000 /* people who are named as counted twice */
 #define LATE_S 3600
@@ -36,6 +37,7 @@ struct row {
     bool tally_decides; /* the members past their grace period come from the tally */
     uint64_t list_read_s;
     uint64_t expired;
+    uint64_t in_review; /* imported rows, whose dues are unknown */
     uint64_t doubts[DOUBT_COUNT];
     uint64_t named; /* the people among those whom HQ can list */
     bool has_figures;
@@ -226,8 +228,12 @@ static void review_tally(const struct review *review, size_t index, const char *
     row->expired = day_expired_at_home(review->node, day, &entry, slot, review->homes);
     add_reasons(review, &entry.record, slot, row);
     add_past_grace(review, &entry.record, slot, row);
-    if (!row->doubts_all)
+    row->in_review = MIN(entry.record.in_review, UINT32_MAX);
+    if (!row->doubts_all) {
+        row->unbilled += row->in_review;
+        row->lacks_amount |= row->in_review != 0;
         return;
+    }
     if (!bill_applies_to(row->code)) { /* HQ's members have dues only if they have a home */
         billed = (struct breakdown){ .count = 0 };
         for (size_t i = 0; i < day->result.count; i++) {
@@ -276,7 +282,7 @@ struct finding {
 
 static bool needs_a_look(const struct row *row)
 {
-    uint64_t count = row->reason_count;
+    uint64_t count = row->reason_count + row->in_review;
 
     for (int doubt = 0; doubt < DOUBT_COUNT; doubt++)
         count += row->doubts[doubt];
@@ -349,6 +355,7 @@ static void write_finding(struct node *node, const struct finding *finding, bool
         write_officer(node, row->code, writer);
     mp_write_key_text(writer, "chapter", row->code);
     mp_write_key_uint(writer, "expired", row->expired);
+    mp_write_key_uint(writer, "in_review", row->in_review);
     value_write_key_time(writer, "list_read", row->list_read_s);
     value_write_key_uint_if(writer, "members", row->has_figures, finding->members);
     mp_write_key_text(writer, "name", roster_name_of(node, row->code));
