@@ -13,6 +13,8 @@
 
 /* Read a clock that only moves forward, for timeouts and rates. */
 int64_t time_monotonic_ms(void);
+/* Read the time of day, in milliseconds since 1970. */
+uint64_t time_wall_ms(void);
 
 /* Parse a duration between 0 and 10 years, such as "60", "1.5s", "5m", "72h" or "7d". */
 bool time_parse_span(const char *text, double *out_seconds);

@@ -75,8 +75,8 @@
     X("offices.end", "id ends", true)                                                          \
     X("offices.list", "chapter all cursor deep", false)                                        \
     X("offices.remove", "id", true)                                                            \
-    X("review.answer", "id answer", true)                                                      \
-    X("review.list", "cursor", false)                                                          \
+    X("review.answer", "id answer field cells import", true)                                   \
+    X("review.list", "member cursor", false)                                                   \
     X("roll.list", "date doubts chapter cursor", false)                                        \
     X("source.answer", "fields", true)                                                         \
     X("source.report", "", true) /* only for those who may answer it */                        \

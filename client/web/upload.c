@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "client/base/temporary.h"
+#include "client/base/time.h"
 #include "client/import/import.h"
 #include "client/import/questions/questions.h"
 #include "client/import/text.h"
@@ -122,6 +123,7 @@ static void run(struct reply *reply, struct import_settings *settings, bool want
 
     if (!import_preview_init(&preview))
         return;
+    json_set_count(preview.object, "began_ms", time_wall_ms());
     exit_code = upload_import(reply, settings, &preview, &rejects, &size);
     if (text_names_command(json_text(reply->error, "remedy")))
         (void)json_object_del(reply->error, "remedy");
@@ -168,8 +170,7 @@ void upload_answer(struct reply *reply, const struct http_request *request, bool
     struct column_map map = { 0 };
 
     settings.apply = json_flag(choices, "apply");
-    if (json_flag(choices, "fill"))
-        settings.mode = PLAN_FILL;
+    settings.previewed_ms = (uint64_t)json_count(choices, "previewed_ms");
     settings.read_only = read_only;
     settings.path = upload_name(choices);
     settings.encoding = text_or_null(choices, "encoding");

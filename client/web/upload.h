@@ -27,7 +27,8 @@ enum exit_code upload_import(struct reply *reply, struct import_settings *settin
                              size_t *out_size);
 
 /* Handle an upload from the web UI.  The browser sends the file with every request, so the
- * server keeps nothing. */
+ * server keeps nothing.  The reply has the time `began_ms`, which the browser sends back as
+ * `previewed_ms` (import/settings.h). */
 void upload_answer(struct reply *reply, const struct http_request *request, bool read_only,
                    struct http_answer *out);
 

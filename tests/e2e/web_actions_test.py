@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """The dialogs and reports of the web UI's actions on selected members."""
 
+import codecs
 import os
 import shutil
 import time
@@ -130,7 +131,8 @@ def copy_and_export(browser, fr, ids):
     browser.press("CSV", "dialog label")
     browser.fits("export")
     name, data = browser.download(lambda: confirm(browser, "Download", "3 records were exported."))
-    check(name == "members-fr.csv" and [x["id"] for x in rows_of(data)] == chosen[::-1], data)
+    check(data.startswith(codecs.BOM_UTF8), "Excel needs a byte order mark")
+    check(name == "members-fr.csv" and [x["id"] for x in rows_of(data[3:])] == chosen[::-1], data)
 
 
 def test_actions():

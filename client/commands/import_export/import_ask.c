@@ -9,6 +9,7 @@
 
 #include "client/base/interrupt.h"
 #include "client/base/language.h"
+#include "client/base/time.h"
 #include "client/import/questions/questions.h"
 #include "client/import/text.h"
 #include "client/output/json.h"
@@ -527,6 +528,7 @@ enum exit_code import_ask_run(struct session *session, const struct import_setti
     struct dialog dialog = { json_array(), json_array(), json_array() };
     struct import_outcome outcome = { 0 };
     struct import_settings run = *settings;
+    const uint64_t began_ms = time_wall_ms();
     enum exit_code exit_code;
 
     run.prompts = import_ask_has_terminal(options);
@@ -537,6 +539,7 @@ enum exit_code import_ask_run(struct session *session, const struct import_setti
     while ((exit_code = import_run(session, &run, &outcome)) == EXIT_FAILED &&
            outcome.stopped && converse(options, &dialog, outcome.questions, &run)) {
         json_decref(outcome.questions);
+        run.previewed_ms = began_ms; /* an answer covers no edit made during the prompt */
         if (restart != NULL)
             restart(run.view.context);
     }

@@ -110,9 +110,10 @@ function drawFormats(onchange) {
 async function fetchFile({ ids, page }, format, columns) {
     const { file, ...summary } = await ask("export", { ids, format, columns });
     const suffix = { excel: ".xlsx", plain: ".csv" }[format] ?? `-${format}.csv`;
+    const mark = format === "plain" ? "\ufeff" : ""; /* without a byte order mark, Excel garbles accents */
 
     if (summary.rows > 0) {
-        save(`members-${page.chapter}${suffix}`, new Blob([Uint8Array.from(atob(file), (byte) => byte.charCodeAt(0))]));
+        save(`members-${page.chapter}${suffix}`, new Blob([mark, Uint8Array.from(atob(file), (byte) => byte.charCodeAt(0))]));
     }
     return { ...summary, format };
 }

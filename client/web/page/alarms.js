@@ -21,9 +21,10 @@ const links = [
      "#/transfers", _("View transfers")],
     [["term-ended", "term-ending", "officers-lost"], "#/seats", _("Show officers")],
     [["source-unreadable", "source-too-short", "source-header", "source-question", "source-undone", "source-stopped",
-      "list-question"], "#/lists", _("Show the scheduled import")],
+      "source-rejected", "list-question"], "#/lists", _("Show the scheduled import")],
     [["lapses-foreseen", "year-offered", "year-suggested"], "#/settings", _("Set the membership year")],
     [["applicants-in-review"], "#/members?status=pending", _("Show applicants")],
+    [["rows-in-review"], "#/review", _("Review the waiting rows")],
     [["amounts-lost"], "#/funding", _("Show funding")],
 ];
 

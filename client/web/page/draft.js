@@ -4,8 +4,8 @@
  * The draft outlives the import page, so the user can look something up elsewhere and come back.
  * It is held in memory only, because it contains personal data. */
 
-/* The answer that imports stale cells too.  It is sent while choices.replace is set. */
-export const REPLACE_EDITS = "accept = reverts-edit";
+/* The answer that each box of import_cells.js sends, while its key in the choices is set. */
+export const BOX_ANSWERS = { accept: "accept = changes-wait", replace: "accept = reverts-edit" };
 
 let draft = null;
 

@@ -4,24 +4,24 @@
  * The server keeps nothing, so every choice sends the file again.  No member changes before the
  * main button is pressed. */
 import { drawColumns, drawCountries } from "./columns.js";
-import { openDialog } from "./dialog.js";
 import { busy, button, el, fill, replace } from "./dom.js";
-import { REPLACE_EDITS, currentDraft, discardDraft } from "./draft.js";
-import { drawEdits, drawKept, revertCount } from "./import_edits.js";
+import { BOX_ANSWERS, currentDraft, discardDraft } from "./draft.js";
+import { drawHeld, drawKept } from "./import_cells.js";
 import { drawNotes, drawWarnings } from "./import_notices.js";
 import { _, n_, number } from "./language.js";
 import { action, say, trouble } from "./message.js";
 import { heading, save } from "./pieces.js";
 import { drawAnswers, drawQuestions } from "./questions.js";
+import { Receipt } from "./receipt.js";
 import { sendList } from "./server.js";
 import { drawAdded, drawChanged, drawDoubtful, drawOutcome, drawRejected, drawSums, drawTotals, drawWaiting, waitingCount }
     from "./understood.js";
 
-function importLabel({ added, changed, doubtful, agreed, read }, waits) {
+function importLabel({ added, changed, doubtful, held, agreed, read }, waits) {
     const count = added + changed;
 
     if (count === 0) {
-        return doubtful > 0 ? _("Answer the questions") : agreed > 0 ? _("Confirm the corrected cells") : _("Save the answers");
+        return doubtful + held > 0 ? _("Continue to the review") : agreed > 0 ? _("Remember this list") : _("Save the answers");
     }
     if (waits) {
         return fill(_("Import only {count} of {total} rows"), { count: number(count), total: number(read) });
@@ -31,14 +31,6 @@ function importLabel({ added, changed, doubtful, agreed, read }, waits) {
                 { count: number(count) });
 }
 
-const confirmReverts = (count) => openDialog({
-    title: _("Overwrite newer changes?"),
-    content: el("p", {}, fill(n_("{count} member has values that may be newer than the file's. The import replaces them.",
-        "{count} members have values that may be newer than the file's. The import replaces them.", count), { count: number(count) })),
-    confirm: _("Overwrite and import"),
-    danger: true,
-});
-
 /* The other modules of the preview receive this object as `list`. */
 class Preview {
     constructor(place, page, finish) {
@@ -47,7 +39,8 @@ class Preview {
     }
 
     send(more = {}) {
-        const answers = [...this.choices.answers, ...this.choices.replace ? [REPLACE_EDITS] : []];
+        const ticked = Object.keys(BOX_ANSWERS).filter((box) => this.choices[box]);
+        const answers = [...this.choices.answers, ...ticked.map((box) => BOX_ANSWERS[box])];
 
         return sendList(this.draft.bytes, { ...this.choices, answers, ...more });
     }
@@ -63,6 +56,8 @@ class Preview {
         if (turn !== this.turn) { /* a later choice is on its way, or the user has canceled */
             return;
         }
+        /* The first time stays, because a later preview could hide an edit among its many rows. */
+        this.choices.previewed_ms ??= reply.began_ms;
         this.place.removeAttribute("aria-busy");
         replace(this.place, el("div", { class: "preview" },
                                reply instanceof Error ? this.drawStop(reply) : this.draw(reply)));
@@ -106,7 +101,7 @@ class Preview {
 
     draw(picture) {
         const waits = waitingCount(picture) > 0;
-        const hasWork = picture.added + picture.changed + picture.doubtful > 0 ||
+        const hasWork = picture.added + picture.changed + picture.doubtful + picture.held > 0 ||
             (!waits && picture.agreed + this.choices.answers.length > 0);
         const problems = el("div", {});
         const onclick = (event) => busy(event.currentTarget, () => this.apply(picture))
@@ -120,10 +115,10 @@ class Preview {
             el("div", { class: "apart" }, drawSums(picture), el("p", { class: "detail" },
                 hasWork ? _("Nothing has been saved yet.")
                 : waits ? _("Nothing is imported until you answer.") : _("There is nothing to import from this file."))),
-            drawQuestions(this, picture), drawWarnings(this, picture), drawEdits(this, picture),
+            drawQuestions(this, picture), drawWarnings(picture), drawHeld(this, picture),
             drawRejected(picture, this.drawSaveRejects()), hasWork && drawWaiting(picture),
-            drawChanged(picture), drawAdded(picture), drawDoubtful(picture), drawTotals(picture.preview.totals),
-            drawNotes(picture), drawAnswers(this, picture), drawColumns(this, picture),
+            drawChanged(picture), drawAdded(picture), drawDoubtful(picture), drawKept(this, picture),
+            drawTotals(picture.preview.totals), drawNotes(picture), drawAnswers(this, picture), drawColumns(this, picture),
             drawCountries(this, picture),
         ];
     }
@@ -133,30 +128,17 @@ class Preview {
             save(`${this.draft.name}.rejects.csv`, await (await this.send({ rejects: true })).blob()));
     }
 
-    drawReceipt(picture) {
-        return el("div", { class: "receipt" },
-            el("div", { class: "card apart" },
-               el("div", {}, el("h2", { tabindex: "-1" }, picture.import === 0 ? _("Nothing was changed.")
-                   : fill(_("{file} was imported"), { file: this.draft.name })), drawSums(picture)),
-               el("a", { href: "#/members", class: "button main" }, _("Show the members"))),
-            drawOutcome(picture.preview.outcome),
-            drawRejected(picture, this.drawSaveRejects()), drawKept(picture),
-            drawWaiting(picture, _("These rows were left out. Import the file again and answer the questions.")));
-    }
-
     async apply(preview) {
-        if (revertCount(preview) > 0 && await confirmReverts(revertCount(preview)) === null) {
-            return;
-        }
         this.place.inert = true; /* the import cannot be canceled or corrected any more */
         try {
-            this.draft.importing = this.send({ apply: true }).then((response) => response.json());
-            const receipt = this.drawReceipt(await this.draft.importing);
+            this.draft.importing = this.send({ apply: true }).then((response) => response.json())
+                .then((picture) => new Receipt(picture, preview, this.draft.name, this.drawSaveRejects()));
+            const receipt = await this.draft.importing;
 
             this.place.inert = false;
             discardDraft(this.draft);
             if (this.page.signal.aborted) {
-                say([...receipt.querySelector("h2").childNodes]);
+                say([...receipt.element.querySelector("h2").childNodes]);
             } else {
                 await this.finish(receipt).catch((error) => say(trouble(error)));
             }
@@ -178,10 +160,10 @@ export async function showPreview(place, page, finish) {
     if (preview.draft.importing) { /* the user has come back, and must not import the file twice */
         replace(place, heading(_("Import members")), el("p", { class: "lead", role: "status" },
                 fill(_("{file} is being imported..."), { file: preview.draft.name })));
-        const picture = await preview.draft.importing.catch(() => null);
+        const receipt = await preview.draft.importing.catch(() => null);
 
-        if (picture !== null) {
-            await finish(preview.drawReceipt(picture));
+        if (receipt !== null) {
+            await finish(receipt);
             return;
         }
     }

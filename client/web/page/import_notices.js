@@ -2,7 +2,7 @@
 /* import_notices.js - Show the importer's notices: warnings above the rows, and the rest below. */
 import { button, el, fill } from "./dom.js";
 import { fieldName, withoutLinkFields } from "./fields.js";
-import { drawRecovered, isKeptCell } from "./import_edits.js";
+import { isKeptCell } from "./import_cells.js";
 import { _, language, n_, number } from "./language.js";
 import { warnings } from "./written.js";
 
@@ -10,8 +10,8 @@ const SHOWN = 3; /* notices of one kind, before the others are folded */
 
 /* Notices that the page shows in another way, or that ask nothing of the user. */
 const shownElsewhere = new Set(["encoding-guessed", "columns-read", "column-kept", "column-not-read", "country-read",
-                                "map-remembered", "reviews-wait", "reverts-edit", "sheet-chosen",
-                                "category-unknown", "replaces-recovered"]);
+                                "map-remembered", "reviews-wait", "changes-wait", "sheet-chosen",
+                                "category-unknown"]);
 /* Notices that only explain.  Any other one is a warning, so that a new kind is not missed. */
 const harmless = new Set(["names-joined", "names-turned", "dates-decided", "date-completed", "calendar-read",
                           "text-repaired", "matched-by-name", "column-shortened", "joined-kept",
@@ -19,15 +19,12 @@ const harmless = new Set(["names-joined", "names-turned", "dates-decided", "date
 
 /* The page has its own texts for these. */
 const texts = {
-    "adds-removed": _("This person was removed here after the file was saved, and would be added again. To avoid"
-      + " that, delete the row from your file."),
     "joins-later": warnings["joins-later"],
     "calendar-remembered": _("The dates are not read in the Gregorian calendar, because of an earlier answer."
       + " You can change it under \"Your answers\"."),
     "joined-kept": _("The file has a later date in \"Member since\". The earlier date is kept."),
     "rejoins": _("This person had left, and the row makes them an active member again. If that is wrong, correct the row"
       + " or delete it."),
-    "renewal-kept": _("This row seems older than a renewal. The renewal is kept."),
 };
 
 const listOf = (items) => new Intl.ListFormat(language).formatToParts(items)
@@ -98,12 +95,11 @@ function drawColumnFindings(picture) {
     ].filter(Boolean);
 }
 
-export function drawWarnings(list, picture) {
+export function drawWarnings(picture) {
     const findings = [...drawColumnFindings(picture), ...drawNotices(picture, (code) => !harmless.has(code))];
 
-    return [drawRecovered(list, picture), findings.length > 0 &&
-        el("section", { class: "card question warnings", "aria-label": _("Warnings") },
-           el("ul", { class: "findings" }, findings))];
+    return findings.length > 0 && el("section", { class: "card question warnings", "aria-label": _("Warnings") },
+                                     el("ul", { class: "findings" }, findings));
 }
 
 export function drawNotes(picture) {

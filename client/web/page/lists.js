@@ -11,7 +11,7 @@ import { _, n_, number } from "./language.js";
 import { hush } from "./message.js";
 import { drawMirrorNote, isMirrored } from "./mirror.js";
 import { heading } from "./pieces.js";
-import { drawReviews } from "./reviews.js";
+import { drawReviewPlace, drawWaitingRows } from "./review_groups.js";
 import { drawOwnTool, drawSource } from "./source.js";
 import { idsOf } from "./table_requests.js";
 
@@ -29,14 +29,15 @@ async function offerCountry(place, page) {
 /* receipt tells what the last import did. */
 async function showStart(main, page, receipt) {
     const mirrored = await isMirrored().catch(() => false); /* the receipt must still be shown */
-    const [reviews, source, offer] = [el("section", { tabindex: "-1" }), el("section", {}), el("div", {})];
+    const [reviews, source, offer] = [drawReviewPlace(), el("section", {}), el("div", {})];
 
     replace(main, heading(_("Import members"), el("a", { href: "#/changes" }, _("Recent changes"))),
-            receipt, offer, mirrored && drawMirrorNote(), source, reviews,
+            receipt?.element, offer, mirrored && drawMirrorNote(), source, reviews,
             drawDropZone(page.signal, () => showLists(main, page)), drawOwnTool());
-    receipt?.querySelector("h2").focus();
+    receipt?.element.querySelector("h2").focus();
     await Promise.all(page.readOnly ? []
-        : [drawReviews(reviews, () => {}), drawSource(source, page), receipt && !page.isHq && offerCountry(offer, page)]);
+        : [drawWaitingRows(reviews, { changed: (answers) => receipt?.noteAnswers(answers, page) }), drawSource(source, page),
+           receipt && !page.isHq && offerCountry(offer, page)]);
 }
 
 export async function showLists(main, page) {

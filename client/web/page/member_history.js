@@ -30,7 +30,7 @@ function titleOf({ op, who, bulk }) {
 }
 
 /* Without a personal link, the daemon knows only the account on its own computer, as "uid 1000". */
-function authorOf({ who, automatic }) {
+export function authorOf({ who, automatic }) {
     if (who === "headquarters") {
         return _("by headquarters");
     }

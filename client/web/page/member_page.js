@@ -15,7 +15,8 @@ import { action, say, trouble } from "./message.js";
 import { drawMirrorNote, LISTED, listRenews, markListed } from "./mirror.js";
 import { addressOf, go } from "./navigation.js";
 import { backLink, heading, mailLink } from "./pieces.js";
-import { drawReview, fetchReviews } from "./reviews.js";
+import { drawReviewPlace, drawWaitingRows } from "./review_groups.js";
+import { drawApplicant, fetchReviews } from "./reviews.js";
 import { ask, chapterNames } from "./server.js";
 import { lastTableAddress } from "./table_state.js";
 import { drawConsequences } from "./written.js";
@@ -79,7 +80,8 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
         !revoked && !own && el("p", { class: "detail" },
             fill(_("This member belongs to {chapter}. Only that chapter can make changes."), { chapter })),
         member[LISTED] && drawMirrorNote(), own && drawLinkNotes(member, editable, changed),
-        question && drawReview(question, (kept) => go(`#/member/${kept}`, { replace: true })));
+        question && drawApplicant(question, (kept) => go(`#/member/${kept}`, { replace: true })));
+    const reviews = drawReviewPlace();
     const history = el("div", {}, el("p", { class: "hint" }, _("Loading the history")));
 
     replace(main, backLink(lastTableAddress(), _("Members")),
@@ -89,7 +91,7 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
                           member.status === "pending"
                               ? !member[LISTED] && [act(_("Decline"), declineMembers), !question && act(_("Approve"), approveMembers, "main")]
                               : !linkNote && !listRenews(member) && !isForLife(member) && act(_("Renew"), renewMembers, "main"))),
-        notes,
+        notes, reviews,
         el("div", { class: "member-page" },
            el("div", {}, applications, drawDetails(linkNote === "declined" ? { ...member, status: null } : withEnd(member), page),
                   el("p", { class: "screen-only" }, el("a", { href: `#/member/${id}/data` }, _("Who sees these details")))),
@@ -100,6 +102,9 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
                     editable && [!isLinked(member) && act(_("Transfer"), transferMembers), !member[LISTED] && act(_("Remove"), removeMembers)],
                     erasable && drawEraseButton(id, name))),
               own && el("section", { class: "card" }, el("h2", {}, _("History")), history))));
+    if (editable) {
+        drawWaitingRows(reviews, { member: id, changed }).catch((error) => replace(reviews, trouble(error)));
+    }
     if (own) {
         fetchReport(id).then((report) => {
             replace(history, drawHistory(report));

@@ -141,7 +141,7 @@ class MemberTable {
     async #loadQuestions() {
         this.#questions.hidden = this.#state.status !== "pending" || this.#page.readOnly;
         if (!this.#questions.hidden) {
-            await (await import("./reviews.js")).drawReviews(this.#questions, () => this.load(), true);
+            await (await import("./reviews.js")).drawApplicants(this.#questions, () => this.load());
         }
     }
 

@@ -7,7 +7,7 @@ import { className } from "./classes.js";
 import { drawRowCount, mapLine, meanings } from "./columns.js";
 import { busy, button, el, fillText } from "./dom.js";
 import { kinds, statuses } from "./fields.js";
-import { REPLACE_EDITS } from "./draft.js";
+import { BOX_ANSWERS } from "./draft.js";
 import { _, countries, country } from "./language.js";
 
 const BUTTONS_MAX = 4; /* more choices become a list */
@@ -20,13 +20,13 @@ const capitalized = (text) => text.replace(/^\p{Ll}/u, (letter) => letter.toUppe
 const labelOf = (code, { label }) => code === "unknown-class" ? label : capitalized(label);
 
 /* Add a question for each country that is not recognized.  The importer asks none, since it would have
- * too many choices for a terminal. */
+ * too many choices for a terminal.  Leave out the question that import_cells.js asks with a box. */
 export function questionsOf({ questions = [], countries: spellings = {}, columns }) {
     const column = columns?.find(({ holds }) => holds === "country")?.name;
     const isAsked = (name) => questions.some(({ code, samples }) => code === "which-country" && samples[0] === name);
     const unknown = Object.keys(spellings).filter((name) => spellings[name] === "" && !isAsked(name));
 
-    return [...questions, ...unknown.slice(0, WORDS_MAX).map((name) => ({
+    return [...questions.filter(({ code }) => code !== "changes-wait"), ...unknown.slice(0, WORDS_MAX).map((name) => ({
         code: "unknown-country", column, samples: [name],
         choices: countries().map(([code, label]) => ({ label, answer: mapLine(code, name) })) }))];
 }
@@ -170,7 +170,7 @@ function describe(list, line) {
 /* List the map in use, including remembered lines.  Removing a line asks its question again. */
 export function drawAnswers(list, picture) {
     const lines = (picture.map ?? [...list.choices.map ?? [], ...list.choices.answers])
-        .filter((line) => line !== REPLACE_EDITS); /* it has its own box */
+        .filter((line) => !Object.values(BOX_ANSWERS).includes(line));
     const drawAnswer = (line) => el("li", {}, el("span", {}, describe(list, line)), el("button", {
         type: "button", class: "quiet",
         "aria-label": fillText(_("Reset: {answer}"), { answer: describe(list, line) }),

@@ -24,6 +24,7 @@ export const routes = [
     [/^add$/, "member_form", "showForm", "members", true],
 
     [/^lists$/, "lists", "showLists", "lists"],
+    [/^review$/, "review_groups", "showReview", "lists", true],
     [/^settings$/, "settings", "showSettings", "settings"],
 
     [/^days$/, "days", "showDays", "days"],

@@ -20,6 +20,7 @@ let isHq = false;
 let state = null; /* what is shown */
 let polls = 0; /* in that state */
 let asked = 0; /* the number of the latest question or change; older answers are outdated */
+let latest = null; /* the promise of the state that was last asked for */
 let timer = 0;
 let onBack = () => {};
 
@@ -118,7 +119,9 @@ function schedule(ms) {
 /* Ask now.  Resolve to the state: {tone, word, text?, summary?}. */
 export async function refreshSync() {
     const question = ++asked;
-    const next = await ask("sync").then(stateOf, stateOfFailure);
+
+    latest = ask("sync").then(stateOf, stateOfFailure);
+    const next = await latest;
     const isBack = state?.failed && !next.failed;
 
     if (question === asked) {
@@ -135,6 +138,10 @@ export async function refreshSync() {
     }
     return next;
 }
+
+/* Return the count of an alarm or a notice in the latest poll, or 0. */
+export const countOfAlarm = async (wanted) =>
+    (await latest)?.summary?.alarms.find(({ code }) => code === wanted)?.values?.count ?? 0;
 
 function noteChange() {
     asked++;

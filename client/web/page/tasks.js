@@ -4,6 +4,7 @@ import { el, fill } from "./dom.js";
 import { _, n_, number } from "./language.js";
 import { addressOf } from "./navigation.js";
 import { ask } from "./server.js";
+import { countOfAlarm } from "./sync.js";
 import { askComplete } from "./table_requests.js";
 
 const RENEWAL_DAYS = 30; /* before a membership ends */
@@ -25,6 +26,8 @@ export async function drawTasks(page) {
     };
     const transfers = waiting.reduce((sum, { count }) => sum + count, offered + refused + twice);
     const links = (await Promise.all([
+        !page.readOnly && countOfAlarm("rows-in-review").then((count) =>
+            link(count, n_("{count} imported row to review", "{count} imported rows to review", count), "#/review")),
         unpaid("active", { to: addDays(today, RENEWAL_DAYS) },
                (count) => n_("{count} has not renewed", "{count} have not renewed", count)),
         unpaid("lapsed", { from: addDays(today, -LAPSED_DAYS), to: addDays(today, -1) },

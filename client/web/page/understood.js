@@ -4,6 +4,7 @@ import { className } from "./classes.js";
 import { button, el, fill, replace } from "./dom.js";
 import { drawStatus, fieldName, fieldValue, fieldsOf, textOf, withEnd } from "./fields.js";
 import { _, country, n_, number } from "./language.js";
+import { drawValue } from "./member_fields.js";
 import { figures } from "./pieces.js";
 import { questionsOf } from "./questions.js";
 import { table } from "./table.js";
@@ -16,7 +17,7 @@ const acceptedRows = (picture, action) =>
     rowsOf(picture, action).filter((row) => !picture.refused.some(({ line }) => line === row.line));
 export const lineColumn = [_("Row"), (row) => number(row.row), "line"];
 export const nameColumn = [_("Name"), (row) => el("bdi", {}, row.name)];
-const reasonColumn = [_("Reason"), (row) => el("span", { class: "sentence" }, row.reason), "long"];
+export const reasonColumn = [_("Reason"), (row) => el("span", { class: "sentence" }, row.reason), "long"];
 
 /* A row that waits for an answer is no error, unless the page has no question to ask. */
 export const waitingCount = (picture) => questionsOf(picture).length > 0 ? picture.waiting : 0;
@@ -26,7 +27,7 @@ export const drawOutcome = ({ members, never_expire: endless, classes }) => el("
             ...Object.entries(classes).map(([name, count]) => [className(name), count])));
 
 export function drawSums(picture) {
-    const { added, changed, same, repeated, doubtful, rejected } = picture;
+    const { added, changed, same, repeated, doubtful, rejected, held, reviewed, skipped } = picture;
     const waiting = waitingCount(picture);
     const wrong = rejected - doubtful - waiting;
     const sums = [
@@ -34,6 +35,9 @@ export function drawSums(picture) {
         [changed, n_("{count} updated", "{count} updated", changed), "pending"],
         [same, n_("{count} unchanged", "{count} unchanged", same), ""],
         [repeated, n_("{count} repeated row", "{count} repeated rows", repeated), ""],
+        [held, n_("{count} row to review", "{count} rows to review", held), "lapsed"],
+        [reviewed, n_("{count} row reviewed", "{count} rows reviewed", reviewed), "pending"],
+        [skipped, n_("{count} row skipped", "{count} rows skipped", skipped), ""],
         [doubtful, n_("{count} possible duplicate", "{count} possible duplicates", doubtful), "lapsed"],
         [waiting, n_("{count} row needs an answer", "{count} rows need an answer", waiting), ""],
         [wrong, n_("{count} row with errors", "{count} rows with errors", wrong), "suspended"],
@@ -44,7 +48,7 @@ export function drawSums(picture) {
 }
 
 /* Draw the first few rows, and the others that the server has sent on request. */
-export function drawRows({ look, title, hint, tool }, columns, rows, total) {
+export function drawRows({ look = "", title, hint, tool }, columns, rows, total) {
     const body = el("div", {});
     const show = (count) => replace(body, table(title, columns, rows.slice(0, count), { download: false }),
         total > count && el("p", { class: "detail more" },
@@ -73,21 +77,12 @@ export function drawAdded(picture) {
 function drawChange({ field, old, new: value }) {
     return el("li", {}, el("bdi", { class: "detail" }, fieldName(field)), " ",
               old !== "" && [el("del", {}, el("bdi", {}, fieldValue(field, old))), " → "],
-              el("ins", {}, el("bdi", {}, fieldValue(field, value))));
+              el("ins", {}, drawValue(field, value)));
 }
 
-/* Rows that overwrite a newer change come first. */
-export function drawChanged(picture) {
-    const reverts = new Set(picture.notices.filter(({ code }) => code === "reverts-edit").map(({ line }) => line));
-    const rows = acceptedRows(picture, "change").sort((a, b) => reverts.has(b.line) - reverts.has(a.line));
-    const drawName = (row) => [el("bdi", {}, row.name),
-        reverts.has(row.line) && [" ", el("span", { class: "badge lapsed" }, _("Newer here"))]];
-
-    return drawRows({ look: "changed", title: _("Updated members") }, [
-        [_("Name"), drawName], lineColumn,
-        [_("Changes"), (row) => el("ul", { class: "changes" }, row.fields.map(drawChange)), "long"],
-    ], rows, picture.changed);
-}
+export const drawChanged = (picture) => drawRows({ look: "changed", title: _("Updated members") }, [
+    nameColumn, lineColumn, [_("Changes"), (row) => el("ul", { class: "changes" }, row.fields.map(drawChange)), "long"],
+], acceptedRows(picture, "change"), picture.changed);
 
 export const drawDoubtful = (picture) => drawRows(
     { look: "doubtful", title: _("Possible duplicates"),

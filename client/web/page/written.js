@@ -27,7 +27,6 @@ export const warnings = {
     "hq-decides": _("The record at headquarters decides what is shown and counted for this member. Ask headquarters to change it."),
     "renews-at-hq": _("The membership at headquarters needs its own renewal. When it lapses, the member lapses here too."),
     "rejoins": _("This person had left, and is now an active member again. If the row was out of date, edit the member."),
-    "recovered-kept": _("The row has only filled empty fields, because the details that came back after the recovery may be newer."),
     "number-dropped": _("The former member number now belongs to someone else, and was not restored."),
 };
 
