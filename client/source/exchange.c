@@ -47,20 +47,37 @@ static json_t *first_of(const json_t *list, size_t size_max)
     return first;
 }
 
-static json_t *questions_of(struct session *session, struct import_settings settings)
+/* Give each rejected row's number and reason.  Its name may be that of an erased person. */
+static json_t *rejects_of(const struct pass *pass)
+{
+    const json_t *rejects = json_object_get(pass->details, "rejects");
+    json_auto_t *rows = json_array();
+
+    JSON_FOR_EACH (reject, rejects)
+        (void)json_array_append_new(rows,
+                                    json_pack("{s:I, s:s}", "row", json_count(reject, "row"),
+                                              "reason", json_text(reject, "reason")));
+    return first_of(rows, PART_SIZE_MAX / 6);
+}
+
+/* Add the questions and the rejected rows in each language. */
+static void add_texts(json_t *report, struct session *session, struct import_settings settings)
 {
     const struct catalog *own = language_get();
     CLEANUP(pass_done) struct pass pass = { 0 };
     json_t *questions = json_object();
+    json_t *rejects = json_object();
     const char *code = "en";
 
     for (size_t i = 0; code != NULL; code = language_code(i++)) {
         language_use(code);
         pass_run(&pass, session, settings);
         (void)json_object_set_new(questions, code, first_of(pass.questions, PART_SIZE_MAX));
+        (void)json_object_set_new(rejects, code, rejects_of(&pass));
     }
     language_set(own);
-    return questions;
+    (void)json_object_set_new(report, "questions", questions);
+    (void)json_object_set_new(report, "rejects", rejects);
 }
 
 /* A server's error message can repeat the path that it was asked for, and pass for a list. */
@@ -87,14 +104,14 @@ json_t *exchange_report(const struct pass *pass, enum source_stop stop, const ch
     for (size_t i = 0; i < json_array_size(members) && i < MISSING_MAX; i++)
         (void)json_array_append(missing, json_object_get(json_array_get(members, i), "id"));
     report = json_pack(
-        "{s:s, s:o, s:I, s:I, s:I, s:I, s:O, s:o*}", "cause", source_stop_words(stop)->name,
+        "{s:s, s:o, s:I, s:I, s:I, s:I, s:O, s:I}", "cause", source_stop_words(stop)->name,
         "columns", first_of(stop == STOP_HEADER ? pass->columns : NULL, PART_SIZE_MAX / 4),
         "added", (json_int_t)pass->counts.added, "changed", (json_int_t)pass->counts.changed,
         "absent", (json_int_t)pass->counts.absent, "removed", (json_int_t)pass->counts.removed,
-        "missing", missing, "questions",
-        stop == STOP_QUESTION || questions_count(pass->questions, "waits") > 0
-            ? questions_of(session, settings)
-            : NULL);
+        "missing", missing, "rejected", (json_int_t)pass->counts.rejected);
+    if (stop == STOP_QUESTION || questions_count(pass->questions, "waits") > 0 ||
+        pass->counts.rejected > 0)
+        add_texts(report, session, settings);
     if (source_stop_is_acceptable(stop))
         (void)json_object_set_new(
             report, "accept",

@@ -6,7 +6,8 @@
  * other side.
  *
  *   report  {cause, accept?: {CAUSE: token}, columns, added, changed, absent,
- *            removed, missing: [id], questions: {LANGUAGE: [question]}}
+ *            removed, missing: [id], rejected, questions?: {LANGUAGE: [question]},
+ *            rejects?: {LANGUAGE: [{row, reason}]}}
  *   reply   {accept: {CAUSE: token}, answers: [line]}
  *
  * A token identifies the list that the secretary saw.  An acceptance holds for no other. */
@@ -19,7 +20,7 @@
 /* Return the cause that the reply accepts after this pass, or STOP_NONE. */
 enum source_stop exchange_accepted(const json_t *reply, const struct pass *pass,
                                    enum source_stop stop);
-/* Build the report.  Questions need another pass with the same settings for each language. */
+/* Build the report.  Its texts need another pass with the same settings for each language. */
 json_t *exchange_report(const struct pass *pass, enum source_stop stop, const char *location,
                         struct session *session, struct import_settings settings);
 

@@ -174,8 +174,15 @@ def test_a_stopped_source():
         reply("No, leave it out", changed=0)
         check(not node.ask("source.show")["source"]["notes"]["questions"], "it is answered")
         serve(10, "status,city", "zorp,Lyon")
-        reply("Read the list again", changed=0)
-        reply("Import these columns too", changed=10)
+        reply("Read the list again", changed=10)
+        server.serve(list_of([*people(10, "zorp,Lyon"), "M99,Al Ng,nowhere,zorp,Pau\n"],
+                             HEADER.replace("city", "status,city")))
+        runs(node, status=4, rejected=1)
+        browser.open("status")
+        browser.sees(".alarms li", "left out 1 row")
+        browser.press("Show the scheduled import", ".alarms a")
+        check("12" in browser.sees(".source .rejected tbody tr", "nowhere").text, "the row's number")
+        browser.fits("source-rejected")
         check_a_mirror(node, server, browser)
 
 

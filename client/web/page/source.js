@@ -9,6 +9,7 @@ import { action } from "./message.js";
 import { figures, guideLink } from "./pieces.js";
 import { drawQuestions } from "./questions.js";
 import { ask } from "./server.js";
+import { drawRows, lineColumn, reasonColumn } from "./understood.js";
 
 const LOOK_MS = 3000;
 
@@ -48,6 +49,10 @@ function drawOpen(report, list) {
     return drawQuestions(list, { questions });
 }
 
+const drawRejects = ({ rejects, rejected }) => rejects && drawRows(
+    { look: "rejected", title: _("Rows that were left out"), hint: _("Correct them in your list, or answer the questions about them.") },
+    [lineColumn, reasonColumn], rejects[language] ?? rejects.en, rejected);
+
 async function drawStop(cause, report) {
     const missing = await namesOf(report.missing);
 
@@ -75,7 +80,7 @@ async function draw(place, page, source) {
         el("h2", {}, cause ? _("The scheduled import has stopped") : _("Scheduled import")),
         lastRead && el("p", { class: "detail" },
                        fill(_("The list was last read on {time}."), { time: time(lastRead) })),
-        cause && await drawStop(cause, report), drawOpen(report, list),
+        cause && await drawStop(cause, report), drawOpen(report, list), drawRejects(report),
         waiting && el("p", { class: "lead", role: "status" }, _("The list will be read again within five minutes.")),
         el("div", { class: "tools" },
            report.accept && !waiting &&
