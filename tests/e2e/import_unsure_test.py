@@ -35,7 +35,7 @@ def test_a_transferred_member_is_not_added_again():
                      "name,city\nNora Petit,Lyon\n"):
             path = export if text is None else write(f, "list.csv", text)
             for options in ((), ("--apply",)):
-                result = imported(fr, path, OK, *options)
+                result = imported(fr, path, OK, "--answer=accept = changes-wait", *options)
                 check([x["code"] for x in result["notices"]].count("gone") == 1, result)
         # This may be a namesake, so somebody must look at the row.
         result = imported(fr, write(f, "list.csv", "external_id,name\nM7,Nora Petit\n"), REJECTS)
@@ -55,7 +55,7 @@ def test_remembered_dates_are_checked():
             return imported(f.hq, write(f, "list.csv", "name,email,%s\n" % header + "".join(
                 "%s,%s@example.org,%s\n" % (name, name[:3], date)
                 for name, date in zip(("Ann Abel", "Bob Ito", "Cid Roy"), dates))),
-                wanted, *options)
+                wanted, "--answer=accept = changes-wait", *options)
 
         def asks(code, header, dates):
             question, = run(header, dates, FAILED)["questions"]

@@ -35,7 +35,7 @@ def test_who_left_is_not_active():
         check(result["same"] == 4, "the same file again: %s" % result)
         # Bob's new list has no status; his end date says it
         path = write(f, "b.csv", "Name,Email,Expiration Date", "Bob,b@x.org,2020-05-03")
-        f.hq.ctl("import", path, "--apply")
+        f.hq.ctl("import", path, "--apply", "--answer", "accept = changes-wait")
         check(members(f.hq)["Bob"]["status"] == "lapsed", members(f.hq)["Bob"])
 
 
@@ -80,7 +80,7 @@ def test_half_a_year_later():
         out = f.hq.ctl("--json", "import", path, check=False)[1]
         check("still-lapsed" in out, "without --absent lapse, being listed renews nobody")
         code, out, _ = f.hq.ctl("--json", "import", path, "--apply", "--absent", "lapse", "--force",
-                                check=False)
+                                "--answer", "active = empty cells in expires", check=False)
         codes = {n["code"]: n["line"] for n in json.loads(out)["notices"]}
         check(code == REJECTS and codes["row-is-no-member"] == 6 and codes["unsubscribed"] == 4, out)
         found = members(f.hq)

@@ -24,6 +24,9 @@ def test_a_broken_end():
     with Federation() as f, ListServer() as server:
         node = begin(f.hq, server)
         path = os.path.join(f.dir, "list.csv")
+        with open(path, "wb") as file:
+            file.write(whole)
+        node.ctl("import", path, "--apply")  # a list that is new here replaces nothing unasked
         for code, body in (("cut-off", whole[:-3]), ("cut-off", whole[:-12]),
                            ("error-text", whole + b"<br />\n<b>Fatal error</b>: no memory\n"),
                            ("error-text", whole + b"ErrorHandler: database error\n"),
@@ -71,8 +74,9 @@ def test_the_same_value():
             answer = asks(node, "same-value")
         runs(node, "--answer", answer, changed=20)
         with page_of(node) as page:
-            answer = Api(page, new_token(node, "crm", "write")).send(
-                "POST", "/imports", list_of(people(20, "Loading...")), apply=True)
+            api = Api(page, new_token(node, "crm", "write"))
+            for city in "Paris", "Loading...":
+                answer = api.send("POST", "/imports", list_of(people(20, city)), apply=True)
         check("same-value" in str(answer.body) and member(node, 1)["city"] == "Paris", answer)
 
 

@@ -17,6 +17,7 @@
 
 #include "client/csv/write.h"
 #include "client/import/interpret/plain.h"
+#include "client/import/interpret/row_status.h"
 #include "client/import/interpret/values.h"
 #include "import_fixture.h"
 
@@ -33,8 +34,8 @@ time_t time(time_t *timer)
 
 struct list_case {
     const char *list;
-    /* "a,b" for two rows.  "!" is a rejected row, "?code" a question that stops the import, and
-     * " ~code" one that does not. */
+    /* "a,b" for two rows.  "!" is a rejected row and "~" a held one.  "?code" is a question that
+     * stops the import, and " ~code" one that does not. */
     const char *expected;
     const char *map;
     const char *path;
@@ -71,6 +72,8 @@ static struct slice field_of(struct values *values, const struct csv_row *row,
     const struct csv_row *header = values_header(values);
 
     row = values_row(values, row);
+    if (values_row_status(values)->in_doubt)
+        return slice_of_text("~");
     if (strcmp(field, "never") == 0)
         return slice_of_text(values_never_expires(values) ? "yes" : "no");
     for (size_t i = 0; i < header->count && row->broken[0] == '\0'; i++)
@@ -171,43 +174,44 @@ static void test_consent(void **state)
 {
     CHECK("mail", PLAIN("Newsletter;Yes, please;No, thanks;Yes please;Non merci", ",no,,no"),
           PLAIN("Newsletter;Yes, send it to me;No, I get too much mail", ",no"),
-          PLAIN("Newsletter;yes;No, I already get it", "?unknown-value"),
-          PLAIN("Newsletter;ja;Nein, nur per E-Mail", "?unknown-value"),
-          PLAIN("Newsletter;✓;x", "?unknown-value"),
-          PLAIN("Do Not Email;OK;refused;yes;nein", "?unknown-value?unknown-value"),
-          PLAIN("Do Not Email;거부;예", "?unknown-value"),
+          PLAIN("Newsletter;yes;No, I already get it", ",~ ~unknown-value"),
+          PLAIN("Newsletter;ja;Nein, nur per E-Mail", ",~ ~unknown-value"),
+          PLAIN("Newsletter;✓;x", ",~ ~unknown-value"),
+          PLAIN("Do Not Email;OK;refused;yes;nein", "~,~,no, ~unknown-value ~unknown-value"),
+          PLAIN("Do Not Email;거부;예", "~,no ~unknown-value"),
           PLAIN("Unsubscribe date;2024-01-01;n/a;never;not yet", "no,,,"),
-          PLAIN("Unsubscribe date;2024-01-01;still subscribed", "?unknown-value"),
+          PLAIN("Unsubscribe date;2024-01-01;still subscribed", "no,~ ~unknown-value"),
           PLAIN("UNSUB_REASON;not interested", "no"),
           PLAIN("Status;Confirmed;Confirmed;Pending", "?unknown-value"),
-          PLAIN("Status;Active;Active;Unconfirmed", ",, ~unknown-value"),
+          PLAIN("Status;Active;Active;Unconfirmed", ",,~ ~unknown-value"),
           PLAIN("Status;active;unconfirmed;unsubscribed", ",no,no"),
-          PLAIN("Newsletter;yes;No problem", "?unknown-value"),
-          PLAIN("Newsletter;no;Yes, but only by post", "?unknown-value"),
-          PLAIN("Newsletter;no;Yes, unsubscribe me", "?unknown-value"),
-          PLAIN("Newsletter;yes;no;yes?", "?unknown-value"),
+          PLAIN("Newsletter;yes;No problem", ",~ ~unknown-value"),
+          PLAIN("Newsletter;no;Yes, but only by post", "no,~ ~unknown-value"),
+          PLAIN("Newsletter;no;Yes, unsubscribe me", "no,~ ~unknown-value"),
+          PLAIN("Newsletter;yes;no;yes?", ",no,~ ~unknown-value"),
           PLAIN("Newsletter;Kyllä;Ei kiitos", "?unknown-value?unknown-value"),
           CASE("Newsletter;Kyllä;Ei kiitos;?", ",no,",
                .map = "yes = Kyllä\nno = Ei kiitos\nempty = ?"),
           PLAIN("Newsletter;✔\xef\xb8\x8f;✗;☐", ",no,no"), PLAIN("Newsletter;○;×", ",no"),
-          PLAIN("Newsletter;O;X", "?unknown-value"), PLAIN("Newsletter;x;;x", "?empty-cells"),
+          PLAIN("Newsletter;O;X", ",~ ~unknown-value"),
+          PLAIN("Newsletter;x;;x", "?empty-cells"),
           CASE("Newsletter;x;;x", ",no,", .map = "no = empty cells in Newsletter"),
-          PLAIN("Newsletter;yes;;no", ",,no"), PLAIN("Newsletter;yes;-", "?unknown-value"),
+          PLAIN("Newsletter;yes;;no", ",,no"), PLAIN("Newsletter;yes;-", ",~ ~unknown-value"),
           PLAIN("Do Not Email;x;;0;-;n/a", "no,,,,"),
-          PLAIN("Do Not Email;No, I want none", "?unknown-value"),
+          PLAIN("Do Not Email;No, I want none", "~ ~unknown-value"),
           PLAIN("Do Not Mail;1;0", "?unknown-column"),
           PLAIN("Unsubscribed;;2025-11-02 08:15:00;0000-00-00", ",no,"),
           PLAIN("UNSUB_REASON;No longer interested;;false", "no,,"),
-          PLAIN("mail;yes;never ever;no", "?unknown-value"),
+          PLAIN("mail;yes;never ever;no", "yes,~,no ~unknown-value"),
           PLAIN("mail;yes;unsubscribed;No, thanks", "yes,no,no"),
           PLAIN("Status;active;active;unsubscribed;bounced", ",,no,no"),
           PLAIN("Status;subscribed;pending", ",no"),
-          PLAIN("Status;active;pending;unsubscribed", "?unknown-value"),
+          PLAIN("Status;active;pending;unsubscribed", ",~,no ~unknown-value"),
           PLAIN("Status|Email Marketing Status;active|subscribed;left|unsubscribed", ",no"),
           PLAIN("CLEAN_TIME;2026-06-01 10:00:00", "no"),
           PLAIN("No Bulk Emails|On Hold;0|1;0|0", "no,"),
           CASE("Paid|Newsletter;no|no", "no", .map = "empty = no"),
-          PLAIN("Bounced;Ei", "?unknown-value"), PLAIN("On Hold;1;0", "?on-hold"),
+          PLAIN("Bounced;Ei", "~ ~unknown-value"), PLAIN("On Hold;1;0", "?on-hold"),
           CASE("city;Lyon", "no", .path = "/a/nonsubscribed_email_audience_export_1.csv"),
           CASE("city;Lyon", "", .path = "/unsubscribed/subscribed_email_audience_export_1.csv"),
           CASE("city;Lyon", "?file-of-unsubscribed", .path = "unsubscribed.csv"),
@@ -217,10 +221,10 @@ static void test_consent(void **state)
 static void test_status(void **state)
 {
     CHECK("status", PLAIN("status;Current;not active;renewed, paid", "active,lapsed,active"),
-          PLAIN("status;active;left;hardly active", "active,left,hardly active ~unknown-value"),
-          PLAIN("status;active;left;active?", "active,left,active? ~unknown-value"),
+          PLAIN("status;active;left;hardly active", "active,left,~ ~unknown-value"),
+          PLAIN("status;active;left;active?", "active,left,~ ~unknown-value"),
           PLAIN("status|Active;active|yes;lapsed|no;pending|no", "active,lapsed,pending"),
-          PLAIN("status|Active;active|yes;active|no", "?columns-disagree"),
+          PLAIN("status|Active;active|yes;active|no", "active,~ ~columns-disagree"),
           PLAIN("status|Membership enabled;active|yes;lapsed|no", "active,left"),
           PLAIN("expires|Active;2001-12-31|no;2150-12-31|no", "lapsed,left"),
           PLAIN("status;jäsen;jäsen;eronnut", "?unknown-value?unknown-value"),
@@ -231,16 +235,16 @@ static void test_status(void **state)
           PLAIN("Status;active;unsubscribed;left", "active,,left"),
           PLAIN("No Bulk Emails|On Hold;0|1", ""),
           PLAIN("Date left;;2023-05-31;2026-12-31;2019;-;yes", ",left,,left,,left"),
-          PLAIN("Date left;2023-02-28;n/a;unknown", "?unknown-value"),
+          PLAIN("Date left;2023-02-28;n/a;unknown", "left,,~ ~unknown-value"),
           PLAIN("Cancelled;2023-02-28;2026-12-31", "left,"),
           PLAIN("Date left;2023-02-30;2023-02-28", "!,left"),
-          PLAIN("Date left;moved away;2023-02-28", "?unknown-value"),
+          PLAIN("Date left;moved away;2023-02-28", "~,left ~unknown-value"),
           PLAIN("joined|Date left;2024-01-01|2019-01-01;2018-01-01|2019-01-01", ",left"),
-          PLAIN("status|Date left;active|2019-01-01", "?columns-disagree"),
+          PLAIN("status|Date left;active|2019-01-01", "~ ~columns-disagree"),
           PLAIN("status|Date left;lapsed|2019-01-01;active|", "left,active"),
           PLAIN("status|Membership Status;active|resigned", "?which-status"),
           PLAIN("status|Suspended;left|yes;active|yes", "left,suspended"),
-          PLAIN("Deceased;2020-01-01;;no", "left,,"), PLAIN("Paid;yes;no", "?unknown-value"),
+          PLAIN("Deceased;2020-01-01;;no", "left,,"), PLAIN("Paid;yes;no", ",~ ~unknown-value"),
           CASE("Paid|Newsletter;25.00|no;no|yes", ",lapsed", .map = "lapsed = no"),
           CASE("Paid|Newsletter;no|no", "lapsed", .map = "lapsed = no in Paid"),
           CASE("status|Deceased;yes|yes;yes|no", "left,active", .map = "active = yes"),
@@ -266,7 +270,7 @@ static void test_many_values(void **state)
     (void)snprintf(list + strlen(list), sizeof list - strlen(list), ";ehkä");
     json_decref(read_list(&(struct list_case){ .list = list }, "opt_out = Unsubscribed", "mail",
                           result));
-    assert_string_equal(result, "?unknown-value");
+    assert_string_equal(strrchr(result, ','), ",~ ~unknown-value");
 }
 
 static void test_date_forms(void **state)
