@@ -191,6 +191,8 @@ static void test_an_export_without_its_time(void **)
     LOADS("active", THIS, "Laval", "", "city:differs");
     row.exports_since_ms = now_ms + 1;
     LOADS("active", THIS, "Laval", "", "");
+    row.exports_since_ms = now_ms + 1;
+    LOADS("active", THIS, "", "", "city:emptied");
 }
 
 static void test_an_answer_covers_only_what_the_preview_showed(void **)

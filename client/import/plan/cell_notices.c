@@ -34,6 +34,18 @@ static const char *code_of(const struct three_way_field *field, size_t at)
                                                                                  : EDIT_KEPT;
 }
 
+/* Check whether an empty cell may be meant to delete the value. */
+static bool is_newly_empty(const struct import_cells *cells,
+                           const struct three_way_field *field)
+{
+    const struct base_cell *cell = three_way_base(&cells->note, &cells->row, field->name);
+
+    if (!field->emptied)
+        return false;
+    return cell != NULL ? cell->said != three_way_said(cell->salt, field)
+                        : cells->row.is_export;
+}
+
 static void tell(struct import *import, uint64_t line, size_t at)
 {
     const struct three_way_field *field = &import->cells.row.fields[at];
@@ -41,7 +53,7 @@ static void tell(struct import *import, uint64_t line, size_t at)
     char buffer[FIELD_NAME_MAX + 1];
 
     if (column == COLUMN_NONE || slice_equal(field->value, field->after) ||
-        (field->verdict < CELL_KEPT && !field->emptied))
+        (field->verdict < CELL_KEPT && !is_newly_empty(&import->cells, field)))
         return;
     const char *label = heading_of(import, column, buffer);
     const struct notice_cell cell = { import->columns.column[column].name, field->value,
@@ -71,10 +83,9 @@ static void tell(struct import *import, uint64_t line, size_t at)
 static void note_return(struct import *import, uint64_t line,
                         const struct import_member *member)
 {
-    const struct three_way_field *status = &import->cells.row.fields[THREE_WAY_STATUS];
-
-    if (member_status_of(status->stored) != MEMBER_LEFT ||
-        member_status_of(status->after) != MEMBER_ACTIVE)
+    if (import->plan.action != PLAN_CHANGE ||
+        member_status_of(import->plan.stored.status) != MEMBER_LEFT ||
+        plan_status_after(&import->plan, &import->columns) != MEMBER_ACTIVE)
         return;
     import->counts.warnings++;
     notices_add(&import->notices, line, NULL, REJOINS,
@@ -120,13 +131,13 @@ enum status cell_notices_add(struct import *import, uint64_t line,
                              const struct import_member *member)
 {
     const struct three_way *row = &import->cells.row;
+    const struct base *note = &import->cells.note;
 
-    if (row->count == 0)
-        return OK;
-    /* A row that is planned again has had its notices, apart from what the other writer's
-     * change holds back. */
+    /* A row that is planned again has had its notices, apart from those about the other
+     * writer's change, which is the member's last. */
     for (size_t i = 0; i < row->count; i++)
-        if (import->replans == 0 || row->fields[i].verdict == CELL_WAITS)
+        if (import->replans == 0 || row->fields[i].verdict == CELL_WAITS ||
+            base_changed_ms(note, row->fields[i].name) == base_changed_ms(note, SLICE_NONE))
             tell(import, line, i);
     if (import->replans == 0)
         note_return(import, line, member);
