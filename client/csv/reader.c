@@ -72,12 +72,32 @@ static enum status end_of_source(struct csv_reader *reader, bool begun)
     return csv_broken_resume(reader);
 }
 
-/* Most rows are one line without any quote.  take_plain reads them as libcsv would, in a fifth
- * of the time. */
-static bool is_plain(const struct csv_piece *piece)
+/* Check whether all quotes are pairs inside unquoted cells, as in Robert "Bob" Roy.  Simple
+ * programs write that.  A single quote may be the end of a broken cell. */
+static bool quotes_are_text(const struct csv_reader *reader, const struct csv_piece *piece)
+{
+    bool has_text = false;
+    bool is_open = false;
+
+    for (size_t i = 0; i < piece->text_size; i++) {
+        const uint8_t byte = piece->data[i];
+        const bool ends_cell = byte == (uint8_t)reader->separator;
+
+        if ((ends_cell && is_open) || (byte == '"' && !has_text))
+            return false;
+        is_open ^= byte == '"';
+        has_text = !ends_cell && (has_text || !is_blank(reader, byte));
+    }
+    return !is_open;
+}
+
+/* Most rows are one line without a quoted cell.  take_plain reads them in a fifth of libcsv's
+ * time. */
+static bool is_plain(const struct csv_reader *reader, const struct csv_piece *piece)
 {
     return piece->ends_line && piece->text_size <= PLAIN_SIZE_MAX &&
-           memchr(piece->data, '"', piece->text_size) == NULL;
+           (memchr(piece->data, '"', piece->text_size) == NULL ||
+            quotes_are_text(reader, piece));
 }
 
 /* The bytes before `at` are ASCII. */
@@ -143,7 +163,7 @@ static enum status read_line_by_line(struct csv_reader *reader)
             begin_row(reader);
             continue;
         }
-        if (!begun && is_plain(&piece)) {
+        if (!begun && is_plain(reader, &piece)) {
             take_plain(reader, &piece);
             return OK;
         }

@@ -115,12 +115,21 @@ static void place_name(struct survey *survey, size_t at)
 
 /* --- names under unknown headers ---------------------------------------------------------- */
 
+/* "Last" suggests another subject, as in "Last event", but not beside a word for a name. */
+static bool is_elsewhere(const struct survey *survey, size_t at)
+{
+    if (claims_mention(survey, at, "about_name") &&
+        claims_mention(survey, at, "column.last_name"))
+        return claims_mention(survey, at, "other_person");
+    return doubts_is_elsewhere(survey, at);
+}
+
 static bool could_be_names(const struct survey *survey, size_t at)
 {
     const struct profile *profile = &survey->column[at].profile;
 
     return doubts_is_open(survey, at) && profile_mostly(profile, SHAPE_WORDS) &&
-           !is_no_names(profile) && !doubts_is_elsewhere(survey, at);
+           !is_no_names(profile) && !is_elsewhere(survey, at);
 }
 
 /* If the name has only one part, ask about a column that may be the other. */

@@ -36,6 +36,7 @@ struct entry {
     uint64_t line;
     uint64_t offset; /* of the row */
     uint64_t facts;  /* a hash of the status, the dates and the consent */
+    uint64_t cells;  /* a hash of the whole row */
     struct recency recency[READINGS];
     struct merge_term term;
     int32_t joined; /* INT32_MAX if there is no date */
@@ -223,6 +224,8 @@ static void summarize(const struct repeats *repeats, const struct csv_row *row,
     entry->offset = repeats->rows.size + sizeof *entry;
     for (size_t i = 0; i < COUNT_OF(facts); i++)
         entry->facts = entry->facts * 31 + text_key_of(columns_cell(row, facts[i])).low;
+    for (size_t i = 0; i < row->count; i++)
+        entry->cells = entry->cells * 31 + text_key_of(columns_cell(row, i)).low;
     read_recency(repeats, row, DATES_DAY_FIRST, &entry->recency[DAY_FIRST]);
     read_recency(repeats, row, DATES_MONTH_FIRST, &entry->recency[MONTH_FIRST]);
     if (!date_parse(columns_cell(row, columns->joined), &entry->joined))
@@ -288,6 +291,7 @@ struct group {
     bool any_yields, any_ends; /* a row yields, or has left and does not */
     bool any_suspended;
     bool has_pair; /* some row is more than a namesake of the first */
+    bool varies;   /* some row is not an exact copy of the first */
 };
 
 static enum status get_entry(struct spool *spool, uint64_t offset, struct entry *out_entry)
@@ -390,6 +394,7 @@ static enum status add_to_group(struct repeats *repeats, struct group *group, ui
         group->differing = entry.line;
     if (entry.joined < group->joined)
         group->joined = entry.joined;
+    group->varies |= entry.cells != group->first.cells;
     group->has |= entry.has;
     group->any_yields |= entry.yields;
     group->any_suspended |= entry.term.status == MEMBER_SUSPENDED;
@@ -613,7 +618,7 @@ static enum repeat_kind judge(const struct repeats *repeats, const struct group 
     /* Of several people with one number, the first row would be imported. */
     if (group->identity == SEVERAL)
         return group->outdates_first ? REPEAT_UNCLEAR : REPEAT_NONE;
-    if ((group->has & MERGED) && sure)
+    if (((group->has & MERGED) || !group->varies) && sure)
         return REPEAT_LATEST;
     if (!group->has_pair ||
         (group->differing == 0 && (!sure || winner->tie || winner->conflict)))
