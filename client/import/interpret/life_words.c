@@ -104,14 +104,3 @@ enum life_said life_words_read(struct life_words *words, const struct csv_row *r
     }
     return LIFE_UNSAID;
 }
-
-size_t life_words_find_ignored(struct life_words *words, const struct csv_row *row)
-{
-    const struct survey *survey = words->reading->survey;
-
-    for (size_t at = 0; at < survey->count && !words->reading->exported; at++)
-        if (survey->column[at].holds == HOLDS_CATEGORY && !may_say_life(words, at) &&
-            says_life(words, row, at))
-            return at;
-    return COLUMN_NONE;
-}

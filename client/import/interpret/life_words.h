@@ -35,7 +35,5 @@ void life_words_begin(struct life_words *words, const struct reading *reading,
 /* Check whether `text` would say "for life" as this column's status, category or class. */
 bool life_words_match(const struct life_words *words, size_t at, struct slice text);
 enum life_said life_words_read(struct life_words *words, const struct csv_row *row);
-/* Find a word for life in a category that is not a main one, or return COLUMN_NONE. */
-size_t life_words_find_ignored(struct life_words *words, const struct csv_row *row);
 
 #endif

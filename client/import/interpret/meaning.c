@@ -9,6 +9,7 @@
 #include <unictype.h>
 #include <unistr.h>
 
+#include "client/import/interpret/amounts.h"
 #include "client/import/interpret/cell.h"
 #include "client/import/interpret/plain.h"
 #include "client/import/interpret/reading.h"
@@ -199,19 +200,20 @@ static struct meaning in_status_column(const struct meaning_column *column, stru
 }
 
 /* Recognize an amount other than zero, such as "25.00" or "€ 30". */
-static enum choice_answer answer_of_amount(struct slice text)
+static enum choice_answer answer_of_amount(const struct meaning_column *column,
+                                           struct slice text)
 {
-    enum choice_answer answer = ANSWER_UNKNOWN;
-    size_t others = 0;
+    const enum amount amount = amounts_read(text);
 
+    if (amount == AMOUNT_NONE || amounts_has_remark(text, column->unit))
+        return ANSWER_UNKNOWN;
+    if (amount == AMOUNT_POSITIVE)
+        return ANSWER_YES;
+    /* A negative amount may be a refund, or the way in which a bank shows a payment. */
     for (size_t i = 0; i < text.size; i++)
         if (text.data[i] >= '1' && text.data[i] <= '9')
-            answer = ANSWER_YES;
-        else if (text.data[i] == '0')
-            answer = answer == ANSWER_YES ? answer : ANSWER_NO;
-        else
-            others += memchr(" .,-", text.data[i], 4) == NULL;
-    return others > 4 || text.data[0] == '-' ? ANSWER_UNKNOWN : answer;
+            return ANSWER_UNKNOWN;
+    return ANSWER_NO;
 }
 
 static struct meaning in_flag_column(const struct meaning_column *column, struct slice text)
@@ -250,7 +252,7 @@ static struct meaning in_flag_column(const struct meaning_column *column, struct
         return of_answer(column, meaning_expects_yes(holds) ? ANSWER_YES : ANSWER_NO);
     if (status != MEMBER_NONE && !meaning_is_consent(holds) && holds != HOLDS_PAID)
         return of_status(status);
-    if (holds == HOLDS_PAID && (answer = answer_of_amount(text)) != ANSWER_UNKNOWN)
+    if (holds == HOLDS_PAID && (answer = answer_of_amount(column, text)) != ANSWER_UNKNOWN)
         return of_answer(column, answer);
     return of_answer(column, opts_out ? ANSWER_UNKNOWN : answer_of_phrase(text));
 }
@@ -355,6 +357,7 @@ struct meaning_column meaning_column_of(enum column_holds holds, struct slice na
     };
     bool of_membership = false;
 
+    column.unit = holds == HOLDS_PAID ? amounts_unit(values) : 0;
     column.answered = holds == HOLDS_CATEGORY && map_explains(map, name, MAP_STATUS);
     for (size_t i = 0; i < values->count; i++) {
         uint8_t buffer[DISTINCT_TEXT_MAX];

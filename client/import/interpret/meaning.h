@@ -16,6 +16,7 @@ struct meaning_column {
     enum column_holds holds;
     struct slice name;
     const struct column_map *map; /* may be NULL */
+    uint64_t unit;                /* of its amounts, see amounts.h */
     bool has_ticks;               /* so a cross means no */
     bool has_letter_o;            /* so an x may mean no */
     bool has_mail_state;          /* so "confirmed" is about mail too */

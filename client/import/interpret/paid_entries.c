@@ -3,57 +3,23 @@
 #include "client/import/interpret/paid_entries.h"
 
 #include <stdio.h>
-#include <unictype.h>
-#include <unistr.h>
+#include <string.h>
 
 #include "client/base/language.h"
+#include "client/import/interpret/amounts.h"
 #include "client/import/interpret/cell.h"
 #include "client/import/interpret/claims.h"
 #include "client/import/interpret/columns.h"
 #include "client/import/languages/choices.h"
 #include "client/import/languages/vocabulary.h"
-#include "client/import/text.h"
-#include "proto/base/date.h"
 
-#define AMOUNT_SIZE_MAX 20 /* a longer cell is a remark, which may contain an amount */
-#define MINUS_SIGN 0x2212
 #define PHRASE_SIZE (CLAIMS_LABEL_SIZE + 16)
-
-enum amount { AMOUNT_NONE, AMOUNT_NOTHING, AMOUNT_POSITIVE };
-
-/* A negative balance is a credit, and a negative payment is a refund.  A hyphen after a letter
- * is part of a number such as R-101.  In a remark, a minus sign must touch the number. */
-static enum amount amount_of(struct slice cell)
-{
-    enum amount amount = AMOUNT_NONE;
-    bool is_negative = false;
-    bool has_sign = false;
-    ucs4_t previous = ' ';
-    ucs4_t character;
-
-    for (size_t at = 0; at < cell.size; previous = character) {
-        at += (size_t)u8_mbtouc(&character, cell.data + at, cell.size - at);
-        const int digit = character < '0' || (character > '9' && character < 0x80)
-                              ? -1
-                              : uc_decimal_value(character);
-
-        is_negative |=
-            has_sign && (cell.size <= AMOUNT_SIZE_MAX || (previous != '(' && digit >= 0));
-        if (digit > 0)
-            return is_negative ? AMOUNT_NOTHING : AMOUNT_POSITIVE;
-        if (digit == 0)
-            amount = AMOUNT_NOTHING;
-        has_sign = amount == AMOUNT_NONE && !uc_is_alpha(previous) &&
-                   (character == '-' || character == MINUS_SIGN || character == '(');
-    }
-    return amount;
-}
 
 void paid_entries_look(struct survey_column *column, struct slice cell)
 {
     if ((column->holds == HOLDS_OWN || column->holds == HOLDS_PAID) &&
-        cell.size <= AMOUNT_SIZE_MAX && column->profile.shapes[SHAPE_NO_LETTERS] > 0)
-        column->amounts += amount_of(cell) == AMOUNT_POSITIVE;
+        cell.size <= AMOUNTS_SIZE_MAX && column->profile.shapes[SHAPE_NO_LETTERS] > 0)
+        column->amounts += amounts_read(cell) == AMOUNT_POSITIVE;
 }
 
 static struct slice phrase_of(const struct survey *survey, struct paid_entries entries,
@@ -85,55 +51,81 @@ struct paid_entries paid_entries_find(const struct survey *survey)
                                                 !slice_is_text(line, "all") };
 }
 
-bool paid_entries_is_qualified(struct slice text)
+static bool is_plain_amount(const struct entry_column *column, struct slice cell)
 {
-    size_t letters = 0;
-    bool digits = false;
-
-    for (size_t i = 0; i < text.size; i++) {
-        letters += text.data[i] >= 'a' && text.data[i] <= 'z';
-        digits |= text_is_digit(text.data[i]);
-    }
-    return digits && date_look(text) == DATE_NONE &&
-           (text.data[0] == '(' || (letters > 1 && !vocabulary_within("currency", text)));
+    return amounts_read(cell) != AMOUNT_NONE && !amounts_has_remark(cell, column->kind.unit);
 }
 
-enum paid_entry paid_entries_read(const struct survey_column *column, struct slice cell)
+struct entry_column paid_entries_column(const struct reading *reading, size_t at)
 {
-    if (cell.size == 0 || cell_loss(cell) == CELL_NOTHING)
-        return ENTRY_NONE;
-    const enum member_status status =
-        choice_answer(cell) == ANSWER_UNKNOWN ? choice_status(cell) : MEMBER_NONE;
+    const struct distinct *values = &reading->values[at];
+    struct entry_column column = { .kind = meaning_column_of(HOLDS_PAID,
+                                                             columns_cell(reading->header, at),
+                                                             reading->map, values),
+                                   .has_plain = reading->survey->column[at].amounts > 0 };
 
-    if (status > MEMBER_ACTIVE || vocabulary_within("arrears", cell))
+    for (size_t i = 0; i < values->count; i++)
+        column.has_plain |= is_plain_amount(&column, distinct_text(values, i)) ||
+                            choice_answer(distinct_text(values, i)) == ANSWER_YES;
+    return column;
+}
+
+/* Recognize "overdue" and "owes 25", but neither "no arrears" nor "0 owing". */
+static bool says_owed(struct slice cell)
+{
+    static const char *const lists[] = { "arrears", "currency", "dues", NULL };
+
+    return vocabulary_within("arrears", cell) && amounts_read(cell) != AMOUNT_NOTHING &&
+           vocabulary_covers(lists, cell);
+}
+
+static enum paid_entry read_words(const struct entry_column *column, struct slice cell)
+{
+    const enum choice_answer answer = choice_answer(cell);
+    const enum member_status status = choice_status(cell);
+
+    if (memchr(cell.data, '?', cell.size) != NULL || cell_loss(cell) != CELL_WHOLE)
+        return ENTRY_UNCLEAR;
+    if (answer != ANSWER_UNKNOWN)
+        return answer == ANSWER_YES ? ENTRY_SOME : ENTRY_NONE;
+    if (status > MEMBER_ACTIVE || says_owed(cell))
         return ENTRY_UNPAID;
     if (status == MEMBER_ACTIVE || choice_is_exempt(cell))
         return ENTRY_PAID;
-    const enum amount amount = amount_of(cell);
-    const bool is_among_amounts = column->amounts * 2 > column->filled;
-
-    if (amount == AMOUNT_POSITIVE && is_among_amounts && paid_entries_is_qualified(cell))
-        return ENTRY_TEXT;
-    if (amount != AMOUNT_NONE)
-        return amount == AMOUNT_POSITIVE && !date_is_null(cell) ? ENTRY_SOME : ENTRY_NONE;
-    if (choice_answer(cell) != ANSWER_UNKNOWN)
-        return choice_answer(cell) == ANSWER_YES ? ENTRY_SOME : ENTRY_NONE;
     if (choice_is_nothing(cell))
         return ENTRY_NONE;
-    return is_among_amounts ? ENTRY_REMARK : ENTRY_TEXT;
+    if (column->has_plain || amounts_read(cell) != AMOUNT_NONE ||
+        vocabulary_within("arrears", cell))
+        return ENTRY_UNCLEAR;
+    return ENTRY_TEXT;
+}
+
+enum paid_entry paid_entries_read(const struct entry_column *column, struct slice cell)
+{
+    if (cell.size == 0 || cell_loss(cell) == CELL_NOTHING)
+        return ENTRY_NONE;
+    if (is_plain_amount(column, cell) && cell_loss(cell) == CELL_WHOLE)
+        return amounts_read(cell) == AMOUNT_POSITIVE && !date_is_null(cell) ? ENTRY_SOME
+                                                                            : ENTRY_NONE;
+    const struct meaning given = meaning_in_map(&column->kind, cell);
+
+    if (given.status != MEMBER_NONE)
+        return given.status == MEMBER_ACTIVE ? ENTRY_PAID : ENTRY_UNPAID;
+    if (given.understood)
+        return given.answer == ANSWER_YES ? ENTRY_SOME : ENTRY_NONE;
+    return read_words(column, cell);
+}
+
+bool paid_entries_is_unclear(enum paid_entry entry, bool is_debt)
+{
+    return entry == ENTRY_UNCLEAR || (entry == ENTRY_TEXT && is_debt);
 }
 
 bool paid_entries_mean_paid(enum paid_entry entry, bool is_debt)
 {
-    if (entry == ENTRY_PAID || entry == ENTRY_UNPAID)
-        return entry == ENTRY_PAID;
-    return (entry == ENTRY_SOME || entry == ENTRY_TEXT) != is_debt;
-}
-
-bool paid_entries_is_unclear(const struct survey_column *column, enum paid_entry entry,
-                             bool is_debt)
-{
-    return entry == ENTRY_REMARK || (entry == ENTRY_TEXT && (is_debt || column->amounts > 0));
+    if (is_debt)
+        return entry == ENTRY_PAID || entry == ENTRY_NONE;
+    return entry == ENTRY_PAID || entry == ENTRY_SOME || entry == ENTRY_TEXT;
 }
 
 bool paid_entries_are_amounts(const struct survey_column *column)

@@ -7,7 +7,8 @@
 #ifndef CHAPTERCTL_PAID_ENTRIES_H
 #define CHAPTERCTL_PAID_ENTRIES_H
 
-#include "client/import/interpret/survey.h"
+#include "client/import/interpret/meaning.h"
+#include "client/import/interpret/reading.h"
 
 /* In place of a column: new members, and others without an end. */
 #define PAID_UNDATED "undated"
@@ -23,21 +24,24 @@ struct paid_entries {
 void paid_entries_look(struct survey_column *column, struct slice cell);
 struct paid_entries paid_entries_find(const struct survey *survey);
 
+struct entry_column {
+    struct meaning_column kind;
+    bool has_plain; /* an amount, a receipt number or a tick */
+};
+struct entry_column paid_entries_column(const struct reading *reading, size_t at);
+
 enum paid_entry {
     ENTRY_NONE = 1, /* an empty cell, a zero, a negative amount, a dash or "no" */
-    ENTRY_REMARK,   /* a text such as "will pay" in a column of amounts; it is not an entry */
-    ENTRY_TEXT,     /* a text in any other column, or an amount with a remark; it is an entry */
+    ENTRY_UNCLEAR,  /* "25 refunded", or "cash" among plain entries */
+    ENTRY_TEXT,     /* a word in a column that has only words, such as the way of paying */
     ENTRY_SOME,
     ENTRY_PAID,  /* a word such as "paid" or "waived", which means the same in any column */
     ENTRY_UNPAID /* or one such as "owes 25" */
 };
-/* Recognize an amount with more than a currency, such as "25 refunded" or "(25)". */
-bool paid_entries_is_qualified(struct slice text);
-enum paid_entry paid_entries_read(const struct survey_column *column, struct slice cell);
+enum paid_entry paid_entries_read(const struct entry_column *column, struct slice cell);
+/* Check whether the entry needs a question. */
+bool paid_entries_is_unclear(enum paid_entry entry, bool is_debt);
 bool paid_entries_mean_paid(enum paid_entry entry, bool is_debt);
-/* Check whether the cell has words where a plain amount is expected. */
-bool paid_entries_is_unclear(const struct survey_column *column, enum paid_entry entry,
-                             bool is_debt);
 bool paid_entries_are_amounts(const struct survey_column *column);
 /* Add a choice to the last question.  It says that `paid` of these rows would have paid. */
 void paid_entries_offer(const struct survey *survey, struct paid_entries entries, uint64_t paid,

@@ -19,6 +19,7 @@ struct payments {
     const struct date_columns *dates;
     struct memo answers; /* 1 + enum choice_answer */
     struct distinct asked;
+    bool asked_typed[CSV_COLUMNS_MAX];
     int32_t first_end; /* of the earliest year that has a column, or DATE_MAX */
     size_t count;
     struct payment_column {
@@ -36,5 +37,13 @@ int32_t payments_read(struct payments *payments, const struct csv_row *row,
                       struct slice *out_unknown);
 /* Return the same for one cell. */
 int32_t payments_of_cell(const struct payments *payments, size_t at, struct slice text);
+/* Ask what a cell of this column means, unless that was done.  `is_endless` says that a payment
+ * there gives no end date. */
+void payments_ask_value(struct payments *payments, size_t at, struct slice text,
+                        bool is_endless);
+/* Return a member's `end` after a cell that the user has typed into an export.  Set *is_open if
+ * that depends on a question. */
+int32_t payments_read_typed(struct payments *payments, size_t at, struct slice text,
+                            int32_t end, bool *is_open);
 
 #endif

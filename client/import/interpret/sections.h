@@ -15,6 +15,9 @@ bool sections_look(struct survey *survey, const struct csv_row *row);
 bool sections_is_about_former(const struct csv_row *row);
 /* Decide about the rows found, from the map or by asking. */
 void sections_finish(struct survey *survey);
+/* Return the right side of a map line about all rows that have only a name. */
+#define SECTIONS_LONE_SIZE 48
+struct slice sections_lone_names(const struct sections *sections, char out[SECTIONS_LONE_SIZE]);
 /* Return the status that the heading above this line gives, or MEMBER_NONE. */
 enum member_status sections_status(const struct sections *sections, uint64_t line);
 /* Check whether an open question is about the row in this line itself. */

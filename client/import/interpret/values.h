@@ -81,6 +81,9 @@ void values_keep_unedited(struct values *values, const struct csv_row *row,
 /* Let only the column "mail" end the mail in the converted row, if an export has that column.
  * This is for a member from another node, where a custom field may be outdated. */
 void values_ignore_consent_copies(struct values *values, const struct csv_row *row);
+/* Let a payment that the user has typed into an export move the end date in the converted row.
+ * This may raise a question.  stored is as above. */
+void values_renew_typed(struct values *values, const struct slice *stored);
 /* Turn the notices about rows off or on.  Once they are on again, every row counts as new. */
 void values_set_silent(struct values *values, bool silent);
 /* Return the number of rows seen, excluding broken ones. */

@@ -10,6 +10,7 @@
 #include "client/import/interpret/row_status.h"
 #include "client/import/interpret/values.h"
 #include "client/import/memo.h"
+#include "proto/base/date.h"
 
 /* A cache for converted cells that repeat, such as countries and end dates. */
 #define KEPT_SIZE 24
@@ -54,6 +55,7 @@ struct values {
     struct csv_row canonical_header;
     struct csv_row without_secrets;
     struct csv_row row;
+    char typed_end[DATE_TEXT_SIZE]; /* see values_renew_typed() */
     size_t texts_size;
     uint8_t texts[2 * CSV_ROW_SIZE_MAX]; /* a value may be slightly longer than its cell */
 };

@@ -74,8 +74,11 @@ bool choice_is_for_life(struct slice text)
 
 bool choice_is_exempt(struct slice text)
 {
+    static const char *const lists[] = { "exempt", "dues", "about_member", NULL };
+
     return text.size > 0 &&
-           (vocabulary_within("exempt", text) || choice_is_for_life(text) ||
+           ((vocabulary_within("exempt", text) && vocabulary_covers(lists, text)) ||
+            choice_is_for_life(text) ||
             (vocabulary_has("no_end", text) && !vocabulary_has("never", text)));
 }
 

@@ -32,7 +32,8 @@ bool choice_is_nothing(struct slice text);
 /* Check for a membership for life, as in "Lifetime" or "Honorary member".  "Never" and "waived"
  * do not say that, since a later list may well end those. */
 bool choice_is_for_life(struct slice text);
-/* Check for any of these, which all say that the member need not pay. */
+/* Check for any of these, which all say that the member need not pay.  "Fee waived" does,
+ * but not "Life Sciences", which has another word. */
 bool choice_is_exempt(struct slice text);
 /* Check for a title such as "Honorary Treasurer", which only sounds like that. */
 bool choice_is_honorary_office(struct slice text);

@@ -215,6 +215,35 @@ bool vocabulary_begins(const char *list, struct slice text)
     return find_part(list, text, false);
 }
 
+static bool is_covered(const char *const *names, const char *key, size_t size, bool is_word)
+{
+    if (strspn(key, "0123456789") >= size)
+        return true;
+    for (size_t i = 0; names[i] != NULL; i++)
+        if (find_entry(lower_bound(key, size), key, size, list_number(names[i])) != NULL ||
+            (is_word && vocabulary_within(names[i], slice_of(key, size))))
+            return true;
+    return false;
+}
+
+bool vocabulary_covers(const char *const *names, struct slice text)
+{
+    bool reached[VOCABULARY_KEY_SIZE] = { true };
+    bool gaps[VOCABULARY_KEY_SIZE];
+    struct vocabulary_key key;
+
+    if (!vocabulary_key(text, &key))
+        return false;
+    const size_t size = strlen(key.text);
+
+    find_gaps(&key, gaps);
+    for (size_t begin = 0; begin < size; begin++)
+        for (size_t end = begin + 1; end <= size && reached[begin]; end++)
+            reached[end] |= gaps[end] && is_covered(names, key.text + begin, end - begin,
+                                                    is_one_word(gaps, begin, end));
+    return reached[size];
+}
+
 /* The sieve holds the first letters of each key, up to 8 bytes.  A window of that size slides
  * over the text.  Its last 3 bytes give the sizes of the starts that end so, and only those are
  * tried. */

@@ -19,6 +19,9 @@ bool vocabulary_has(const char *list, struct slice text);
 bool vocabulary_within(const char *list, struct slice text);
 /* Do the same for the first words of the text. */
 bool vocabulary_begins(const char *list, struct slice text);
+/* Check whether the text has nothing but numbers and words of these lists, which end with
+ * NULL. */
+bool vocabulary_covers(const char *const *names, struct slice text);
 
 /* Rules out most texts that have no word of some lists, at a fraction of the cost of
  * vocabulary_within().  A zeroed struct has no lists. */

@@ -223,6 +223,30 @@ static void add_change(struct plan *plan, size_t column, struct slice old, struc
         plan->changes[plan->change_count++] = (struct plan_change){ column, old, text };
 }
 
+/* An emptied payment that changes the membership shares the verdict on that change. */
+static void follow_payments(struct import *import)
+{
+    const struct survey *survey = values_reading(import->row_values)->survey;
+    struct import_cells *cells = &import->cells;
+    const struct three_way_field *term = &cells->row.fields[THREE_WAY_END];
+
+    if (term->verdict == CELL_IDLE)
+        term = &cells->row.fields[THREE_WAY_STATUS];
+    if (term->verdict != CELL_APPLIES && term->verdict != CELL_WAITS)
+        return;
+    for (size_t i = THREE_WAY_OTHERS; i < cells->row.count; i++) {
+        struct three_way_field *field = &cells->row.fields[i];
+        const size_t at = cells_source(import, cells->columns[i]);
+
+        if (!field->emptied || at == COLUMN_NONE ||
+            !(payments_are_in(survey, at) ||
+              at == values_status_columns(import->row_values)->entries.at))
+            continue;
+        field->verdict = term->verdict;
+        field->reason = term->reason;
+    }
+}
+
 void cells_judge(struct import *import, const struct csv_row *row)
 {
     struct import_cells *cells = &import->cells;
@@ -237,6 +261,7 @@ void cells_judge(struct import *import, const struct csv_row *row)
     cells->row.is_current |= plan->enters;
     cells->row.leaves = values_row_status(import->row_values)->leaves;
     three_way_judge(&cells->note, &cells->row);
+    follow_payments(import);
     for (size_t i = 0; i < cells->row.count; i++)
         if (fields[i].verdict > CELL_APPLIES && cells->columns[i] != COLUMN_NONE)
             again = plan->repeats[cells->columns[i]] = true;

@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* undated.h - Ask until when people have paid, if an import would leave them without an end.
  *
- * The rule goes by the import's result, whatever the headings are.  It holds only where a
- * membership year is set.  The answer "paid_until = DATE" is asked for again once that date has
+ * The rule goes by the import's result, whatever the headings are.  Without a membership
+ * year, it holds only for a list that seems to have payments.
+ *
+ * The answer "paid_until = DATE" is asked for again once that date has
  * passed.  The answer "paid_until = none" is permanent.  decide.c calls this module. */
 #ifndef CHAPTERCTL_PLAN_UNDATED_H
 #define CHAPTERCTL_PLAN_UNDATED_H
 
+#include "client/import/interpret/paid_entries.h"
 #include "client/import/state.h"
 
 struct undated {
     bool may_ask;
+    bool holds;       /* the newcomers without an end wait for the answer */
     bool has_passed;  /* the map's date is in the past */
     bool must_ask;    /* that, or the list had an answer under other headings */
     bool any_changes; /* one of the following rows adds or changes a member */
@@ -24,6 +28,7 @@ struct undated {
     struct undated_column {
         size_t at;
         bool has_dates;
+        struct entry_column entries;
         struct date_rules rules;
         /* The rows that have paid.  Amounts are read as payments and as debts, and dates with
          * the day and with the month first. */

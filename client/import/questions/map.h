@@ -45,9 +45,10 @@ enum map_topic {
     MAP_ACCEPT = 1 << 8,
     MAP_CLASS = 1 << 9,
     MAP_CHAPTER = 1 << 10,
-    MAP_NO_PAYMENTS = 1 << 11
+    MAP_NO_PAYMENTS = 1 << 11,
+    MAP_EXEMPTION = 1 << 12 /* exempt, pays */
 };
-#define MAP_VALUES (MAP_STATUS | MAP_KIND | MAP_YES_NO | MAP_ANY_COLUMN)
+#define MAP_VALUES (MAP_STATUS | MAP_KIND | MAP_YES_NO | MAP_ANY_COLUMN | MAP_EXEMPTION)
 
 struct map_line {
     char left[24];

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* lone_names.c - Hold the new rows that sections.c could not tell from headings. */
+#include "client/import/plan/lone_names.h"
+
+#include <inttypes.h>
+#include <sys/param.h>
+
+#include "client/import/interpret/sections.h"
+#include "client/import/plan/hold.h"
+
+void lone_names_check(struct lone_names *names, struct import *import, uint64_t line)
+{
+    const struct sections *sections = &values_reading(import->row_values)->survey->sections;
+    const struct section *section = survey_find_section(sections, line);
+
+    if (import->plan.action != PLAN_ADD || section->line != line || !section->lone)
+        return;
+    /* Nobody follows a row at the end, so it is no heading unless the list has such headings. */
+    if (line > sections->last_full && names->held == 0)
+        return;
+    if (names->held < QUESTION_SAMPLES_MAX)
+        names->samples[names->held] = section->text;
+    names->held++;
+    hold_row(import);
+}
+
+void lone_names_ask(const struct lone_names *names, struct import *import)
+{
+    struct questions *questions = &import->questions;
+    char buffer[SECTIONS_LONE_SIZE];
+
+    if (names->held == 0)
+        return;
+    const struct slice all =
+        sections_lone_names(&values_reading(import->row_values)->survey->sections, buffer);
+
+    questions_add(questions, "section-heading", SLICE_NONE,
+                  "Some rows (%" PRIu64 ") have only a name, while the others have more. If "
+                  "they are partly members and partly headings, first fill in another cell for "
+                  "each member. What are these rows?",
+                  names->held);
+    for (size_t i = 0; i < MIN(names->held, QUESTION_SAMPLES_MAX); i++)
+        questions_sample(questions, slice_of_text(names->samples[i]));
+    questions_choice(questions, "individual", all, "Members");
+    questions_choice(questions, "empty", all, "Headings, such as towns. Skip these rows");
+    questions_only_rejects(questions);
+}
