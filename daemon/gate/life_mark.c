@@ -33,7 +33,7 @@ void life_mark_apply(struct write_scratch *scratch, const struct write_op *op)
     if (mark.text.size == 0 && !mark.given)
         return;
     const bool empties =
-        (policy_of(op)->facts == FACTS_MIRRORED || op->source == FROM_REVIEW) &&
+        (policy_of(op)->facts == FACTS_MIRRORED || op->source == FROM_ANSWER) &&
         value_is_removal(mp_map_get(op->fields, "expires"));
 
     if (empties || !life_is(life_mark_end(scratch).text))

@@ -19,7 +19,7 @@ TEXTS = ("=1+1", "+33 1 23", "-5", "@home", "'quoted", "007", "12.50", "1E5", "a
 STANDARD = {
     "kind": ("individual", "organization", "affiliate"),
     "status": ("active", "pending", "lapsed", "suspended", "left"),
-    "expires": ("2021-12-31", "2060-03-04"), "joined": ("1999-01-02", "2020-11-30"),
+    "expires": ("2021-12-31", "2060-03-04", "life"), "joined": ("1999-01-02", "2020-11-30"),
     "member_class": ("student", "honorary"), "mail": ("yes", "no"), "country": ("FR", "NA", "NO"),
     "language": ("fr", "no"), "city": ("Lyon", "'s-Hertogenbosch"),
     "phone": ("0012345", "+33 1 23 45 67 89"),

@@ -10,12 +10,15 @@ import resource
 import shutil
 import signal
 import subprocess
+import time
 import zipfile
+from xml.etree import ElementTree
 
-from federation import BIN, Federation, check, main
+from federation import BIN, Federation, check, main, wait_until
 from import_test import FAILED, OK, REJECTS, members, read, sums, write, write_people
-from sheets import read_cells, read_formats
+from sheets import MAIN, place_of, read_cells, read_formats
 from skips import skip
+from support import equal
 
 DIFFERENCES = REJECTS
 SEED = int(os.environ.get("CHAPTERD_SEED", "7"))
@@ -83,6 +86,70 @@ def test_any_text_comes_back():
             for field in set(member) - {"seq", "updated"}:
                 check(again[name].get(field) == member[field], "seed %d: %s of %r: %r, was %r" % (
                     SEED, field, name, again[name].get(field), member[field]))
+
+
+def edit_workbook(path, edit):
+    """Call `edit` with the rows' elements and the numbers of the hidden columns, from 0."""
+    name = "xl/worksheets/sheet1.xml"
+    with zipfile.ZipFile(path) as book:
+        parts = {part: book.read(part) for part in book.namelist()}
+    sheet = ElementTree.fromstring(parts[name])
+    edit(list(sheet.iter(MAIN + "row")),
+         {int(x.get("min")) - 1 for x in sheet.iter(MAIN + "col") if x.get("hidden")})
+    parts[name] = ElementTree.tostring(sheet)
+    with zipfile.ZipFile(path, "w") as book:
+        for part, data in parts.items():
+            book.writestr(part, data)
+
+
+def test_a_workbook_has_its_time_in_a_hidden_column():
+    def clear_the_last_row(rows, hidden):
+        equal([header[at] for at in hidden], ["updated"])
+        check(0 < min(hidden) and max(hidden) < len(header) - 1, "sorting would leave it behind")
+        rows[-1][:] = [cell for cell in rows[-1] if place_of(cell.get("r")) in hidden]
+
+    with Federation() as f:
+        book, saved = os.path.join(f.dir, "a.xlsx"), os.path.join(f.dir, "a.csv")
+        ann = f.hq.add(name="Ann Roux", city="Lyon", phone="01")["id"]
+        f.hq.ctl("members", "edit", ann, "city=Nantes")
+        f.hq.add(name="Bob Joly")
+        edited = int(time.time())
+        wait_until(lambda: time.time() >= edited + 2, 5, "the export's time is after the edit")
+        check("updated" not in f.hq.ctl("export")[1], "the plain format has no such column")
+        f.hq.ctl("export", "-o", book)
+        header, *rows = read_cells(book)
+        edit_workbook(book, clear_the_last_row)
+        equal(sums(f.hq, book), (0, 0, 1, 0))
+        # She types a former city.  The phone number that was changed since is not undone.
+        f.hq.ctl("members", "edit", ann, "phone=02")
+        save_as_csv([header, *([x.replace("Nantes", "Lyon") for x in row] for row in rows)], saved)
+        f.hq.ctl("import", saved, "--apply")
+        equal([members(f.hq)["Ann Roux"][name] for name in ("city", "phone")], ["Lyon", "02"])
+
+
+def test_members_move_as_they_are():
+    """The mark of a life member moves, and an outdated copy of a consent has no effect."""
+    def facts(node):
+        return {name: [x.get(field) for field in ("chapterd:life", "status", "mail", "Newsletter")]
+                for name, x in members(node).items()}
+
+    with Federation() as f, Federation() as g, Federation() as h:
+        f.hq.add(name="Ida Graf", expires="life")
+        f.hq.add(name="Lea Roux", expires="life", status="left")
+        f.hq.add(name="Omar Joly", email="omar@example.org", Newsletter="no")
+        for form, node, mode in ("csv", g.hq, "update"), ("xlsx", h.hq, "mirror"):
+            path = os.path.join(f.dir, "a." + form)
+            f.hq.ctl("export", "-o", path)
+            for _ in range(2):
+                node.ctl("import", path, "--apply", "--mode", mode)
+                equal(facts(node), facts(f.hq))
+            f.hq.add(name="Tom " + form, mail="no", Newsletter="yes")
+        text = f.hq.ctl("export")[1]
+        equal(text.count(",lifetime,"), 2)
+        save_as_csv(([*row, "Opted out" if at == 0 else "yes" * ("Ida Graf" in row)]
+                     for at, row in enumerate(csv.reader(io.StringIO(text)))), path + ".csv")
+        f.hq.ctl("import", path + ".csv", "--apply")
+        equal([members(f.hq)[name].get("mail") for name in ("Ida Graf", "Omar Joly")], ["no", None])
 
 
 def convert(path, form, directory):
@@ -207,6 +274,7 @@ def test_people_see_the_first_differences():
 
 if __name__ == "__main__":
     main(test_any_text_comes_back, test_opened_and_saved_in_a_spreadsheet,
+         test_a_workbook_has_its_time_in_a_hidden_column, test_members_move_as_they_are,
          test_a_workbook_without_room, test_who_may_be_written_to,
          test_no_formula_for_other_programs, test_differences_in_both_directions,
          test_people_see_the_first_differences)

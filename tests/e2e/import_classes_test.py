@@ -60,7 +60,7 @@ def check_map(node, page):
     check(codes(result) == ["unknown-class"] * 2 and result["rejected"] == 2, result)
     check(not codes(give(node, text, *GRADES[1:])), "every word is known")
     check(stored(node) == ["student", None, "senior"], stored(node))
-    check(stored(node, "Tariff") == ["Schüler", "Voll", "Senior"], "the column is kept")
+    check(stored(node, "Tariff") == [None] * 3, "the column is stored only as the class")
 
     later = graded("Voll", "Schüler", "")
     give(node, later, options=("--apply", "--mode=fill"))
@@ -85,14 +85,15 @@ def check_terminal(node):
         file.write(listed("Group", "Oaks", "Elms", "Firs"))
     terminal = Terminal(node, "import", path, "--apply", keys=True)
     for prompt, keys in (("all that are members", "1 2"), ('"Oaks" have.*Type', "1"),
-                         ('"Elms" have.*Type', "3")):
+                         ('"Elms" have.*Type', "3"), ("apply these rows.*Type", "1")):
         terminal.read(20, prompt)
         os.write(terminal.master, keys.encode() + b"\n")
     terminal.read(20, "3 changed")
     terminal.process.wait()
     check(stored(node) == ["senior", None, None], stored(node))
     check(stored(node, "Group") == [None] * 3, "the column is stored only as the class")
-    text = node.ctl("import", path, "--answer=class student = Elms")[1]
+    text = node.ctl("import", path, "--answer=class student = Elms",
+                    "--answer=accept = changes-wait")[1]
     check(text.startswith("Active members after the import: 2. Of these, never expiring: 2.\n") and
           text.index("1 senior, 1 student") < text.index("change ") < text.index("=student"), text)
     check(stored(node, "status")[2] == "left", "the same question says who is a member")
@@ -121,7 +122,8 @@ def check_consent_copy(node, page):
     error = node.ctl("members", "edit", stored(node, "id")[0], "Newsletter=no")[2]
     check("set mail=no" in error, error)
     page.send_list(listed("Newsletter", "yes", "no", "no").encode(), apply=True)
-    check(stored(node, "Newsletter") == ["yes", "no", "no"], "a field in use stays current")
+    check(stored(node, "Newsletter") == ["no", None, None], "no copy is updated or deleted")
+    equal(stored(node, "mail"), [None, "no", "no"])
 
 
 def with_many_words(header, words):
@@ -159,7 +161,7 @@ def test_classes():
 
 
 def test_an_unattended_list_stores_a_consent_once():
-    """A copy that members already have follows the list, as `mail` does."""
+    """A custom field of the same name, which a member already has, stays as it is."""
     def by_script(node, text):
         give(node, text)
 
@@ -180,7 +182,7 @@ def test_an_unattended_list_stores_a_consent_once():
             equal(consents("yes,", "yes,2026-03-04", "no,"), [[None, "no", "no"], nothing, nothing])
             f.hq.ctl("members", "edit", stored(f.hq, "id")[0], "Newsletter=yes")
             equal(consents("no,", "yes,2026-03-04", "no,"),
-                  [["no"] * 3, ["no", "yes", "no"], nothing])
+                  [["no"] * 3, ["yes", None, None], nothing])
 
 
 def test_only_newcomers_wait_for_classes():

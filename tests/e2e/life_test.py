@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: MPL-2.0
 """A membership for life is stated, it outlasts other lists' dates, and a blank does not say it."""
 
+import os
+from unittest import mock
+
 from api import api_of, equal
 from applying import members
 from federation import MENDED, check, main, wait_until
 from sheet_story import (ACCEPT, NEXT, THIS, cases, chapter, ctl, kept, load, story, warnings,
                          write)
+from waiting_cells import accept, reject, waiting
 
 MARK = "chapterd:life"
 LAST = "2030-12-31"
@@ -39,7 +43,7 @@ def test_by_hand(c):
     has_life(c)
     check("life" in c.node.ctl("members", "show", c.id)[1].split(), "people see the word")
     check("life" in c.node.ctl("members", "list", "--search", c.email)[1].split(), "in lists too")
-    check("life" not in c.node.ctl("export")[1], "an export has neither a column nor the word")
+    check(MARK not in c.node.ctl("export")[1], "an export has no column for the mark")
     check("life" not in c.node.ctl("--csv", "members", "list")[1], "scripts see no end date")
     code, _, error = c.node.ctl("members", "renew", c.id, check=False)
     check(code == 1 and "for life" in error, error)
@@ -72,16 +76,16 @@ def test_words_for_life(c):
 @story
 def test_words_that_do_not_mark(c):
     for cells in {"expires": "never"}, {"expires": "", "without": ["status"], "Category": "Waived"}:
-        c.sheet("--answer", "active = Waived in Category", **cells)
+        c.sheet("--answer", "active = Waived in Category", *ACCEPT, **cells)
         has_no_life(c, status="active", expires=None)
-        c.sheet()
+        c.sheet(*ACCEPT)
         c.has(expires=THIS)
 
 
 @story
 def test_an_honorary_treasurer_holds_an_office(c):
     hers = {"expires": "", "without": ["status"], "Category": "Honorary Treasurer"}
-    c.sheet(**hers)
+    c.sheet("--answer", "active = empty cells in Paid until", **hers)
     has_no_life(c, status="active")
     c.sheet()
     c.sheet(**hers)
@@ -119,12 +123,28 @@ def test_which_of_several_categories_says_it(c):
 
 
 @story
-def test_a_corrected_category_is_pointed_out(c):
+def test_a_corrected_category(c):
     plain = {"without": ["expires", "status"]}
     c.sheet("--answer", "paid_until = none", Category="Honorary", **plain)
     equal(warnings(c.sheet(Category="Life member", **plain)), [])
-    equal(warnings(c.sheet(Category="Regular", **plain)), ["life-kept"])
-    has_life(c)
+    equal(warnings(c.sheet(Category="Regular", **plain)), ["ends-earlier"])
+    has_no_life(c, status="active", expires=None)
+    c.edit("expires=life")
+    equal(c.sheet(Category="Regular", **plain)["changed"], 0)
+    c.sheet(Category="Honorary", **plain)
+    c.sheet("--answer", "paid_until = " + THIS, Category="Regular", **plain)
+    has_no_life(c, status="active", expires=THIS)
+
+
+@story
+def test_a_missing_column_is_no_correction(c):
+    hers = {"without": ["status"], "expires": ""}
+    c.sheet(Category="Life member", **hers)
+    for _ in range(2):
+        c.sheet("--answer", "active = empty cells in Paid until", exits=4, **hers)
+        has_life(c)
+    c.node.ctl("import", "review", "all", "accept")
+    has_no_life(c, status="active", expires=None)
 
 
 @story
@@ -159,17 +179,21 @@ def test_a_class_says_it(c):
 
 @story
 def test_a_payment_says_it(c):
-    def paid(last, this):
+    def paid(last, this, **options):
         rows = [{"Name": x["name"], "E-mail": x["email"], "Paid 2030": "x", "Paid 2031": "x"}
                 for x in c.people]
         rows[0].update({"Paid 2030": last, "Paid 2031": this})
-        return load(c.node, rows, "--answer", "paid = Paid 2031")
+        return load(c.node, rows, "--answer", "paid = Paid 2031", **options)
 
     c.sheet()
     paid("x", "honorary")
     has_no_life(c, expires=THIS)
     paid("lifetime", "")
     has_life(c)
+    paid("", "", exits=4)
+    has_life(c)
+    equal(waiting(c.node), [{"expires": None, "status": "lapsed"}])
+    c.node.ctl("import", "review", "all", "reject")
     equal(warnings(paid("", "")), [])
     has_life(c)
 
@@ -189,14 +213,16 @@ def test_in_an_export(c):
     c.sheet()
     load(c.node, c.export(expires="lifetime"))
     has_life(c)
-    equal(load(c.node, c.export())["changed"], 0)
-    equal(warnings(load(c.node, c.export(expires=NEXT))), ["ends-earlier"])
+    for cells in {}, {"expires": ""}:  # the second is an export of an older version
+        equal(load(c.node, c.export(**cells))["changed"], 0)
+    load(c.node, c.export(expires=NEXT), exits=4)
+    accept(c.node, expires=NEXT)
     has_no_life(c, expires=NEXT)
 
 
 @story
 def test_after_a_date_by_hand(c):
-    c.sheet(without=["expires"])
+    c.sheet("--answer", "paid_until = none", without=["expires"])
     c.edit("expires=" + THIS)
     c.sheet(expires="lifetime")
     has_life(c)
@@ -216,31 +242,52 @@ def test_a_comparison_sees_no_end_date(c):
 
 @story
 def test_other_lists_do_not_end_it(c):
+    def other(**cells):
+        return c.sheet(without=["phone", "city"], more="Bank", **cells)
+
     c.sheet(expires="lifetime")
-    for cells in ({"expires": NEXT}, {"expires": LAST, "status": "lapsed"},
-                  {"expires": "", "status": "pending"}, {"expires": NEXT, **TREASURER}):
-        equal(warnings(c.sheet(**cells)), ["life-kept"])
+    for cells in {"expires": NEXT}, {"expires": LAST, "status": "lapsed"}:
+        check("life-kept" in warnings(other(**cells)), cells)
         has_life(c)
-    equal(c.sheet(expires="never")["changed"], 0)
-    c.sheet(expires=NEXT, status="suspended")
+    for cells in {"expires": "", "status": "pending"}, {"expires": "never"}:
+        equal(other(**cells)["changed"], 0)
+    other(expires=NEXT, status="suspended")
     has_life(c, "suspended")
-    equal(warnings(c.sheet(expires=NEXT)), ["life-kept"])
+    other(expires=NEXT, exits=4)
+    accept(c.node, status="active")
     has_life(c)
 
 
 @story
+def test_a_list_of_payers_lapses_no_life_member(c):
+    c.sheet(expires="lifetime")
+    result = load(c.node, c.rows(first=2), "--absent", "lapse")
+    equal((warnings(result), result["absent"], result["lapsed"]), (["life-kept"], 1, 1))
+    has_life(c)
+
+
+@story
+@mock.patch.dict(os.environ, CLOCKS_ALL="1")  # so that the import believes the files' dates
 def test_a_list_corrects_itself(c):
     c.sheet()
     c.sheet(expires="lifetime")
     equal(warnings(c.sheet(**TREASURER)), ["life-kept"])
-    equal(warnings(c.sheet(days_old=30)), ["life-kept"])
+    c.sheet(days_old=30, exits=4)
     has_life(c)
     equal(warnings(c.sheet()), ["ends-earlier"])
     has_no_life(c, expires=THIS)
+    equal(waiting(c.node), [])
+    c.sheet(expires="lifetime")
+    c.sheet(expires=LAST, exits=4)
+    reject(c.node, expires=LAST)
+    equal(warnings(c.sheet(expires=LAST)), ["life-kept"])
+    c.sheet(expires="lifetime")
+    c.sheet("--answer", "accept = changes-wait", expires=LAST)
+    has_no_life(c, status="lapsed", expires=LAST)
 
 
 @story
-def test_the_former_date_is_stale(c):
+def test_the_former_date_is_kept_out(c):
     c.sheet()
     c.edit("expires=life")
     equal(kept(c.sheet()), [(2, "expires", THIS, "life")])
@@ -250,10 +297,10 @@ def test_the_former_date_is_stale(c):
 
 
 @story
-def test_the_former_word_is_stale(c):
+def test_the_former_word_is_kept_out(c):
     c.sheet(expires="lifetime")
     c.edit("expires=" + THIS)
-    equal(kept(c.sheet(expires="lifetime")), [(2, "expires", "lifetime", THIS)])
+    equal(kept(c.sheet(expires="lifetime")), [(2, "expires", "life", THIS)])
     has_no_life(c, expires=THIS)
 
 
@@ -272,6 +319,36 @@ def test_a_program_does_not_end_it(c):
         has_life(c, "suspended")
         api.expect(200, "PATCH", "/members/" + c.id, {"expires": NEXT})
         has_no_life(c, expires=NEXT)
+
+
+@story
+def test_an_unpaid_order_outranks_nothing(c):
+    def order(number):
+        put(number, status="pending", expires="life")
+        c.id = next(x["id"] for x in c.members() if x["external_id"] == number)
+        has_life(c, "pending")
+
+    def put(number, **fields):
+        c.name = "Buyer " + number
+        api.send("PUT", "/members/by-external-id/" + number, {"name": c.name, **fields})
+
+    with api_of(c.node) as api:
+        order("A")
+        put("A", status="active", expires=THIS)
+        has_no_life(c, status="active", expires=THIS)
+        put("A", status="pending", expires="life")
+        has_no_life(c, status="active", expires=THIS)
+        put("A", status="active", expires="life")
+        has_life(c)
+        order("B")
+        load(c.node, [{"Member number": "B", "Name": c.name, "Status": "active", "Paid until": THIS}])
+        has_no_life(c, status="active", expires=THIS)
+        order("C")
+        c.renew()
+        has_no_life(c, expires=NEXT)
+        order("D")
+        c.node.ctl("members", "merge", c.id, c.node.add(name=c.name, expires=THIS)["id"])
+        has_no_life(c, status="active", expires=THIS)
 
 
 @story
@@ -315,26 +392,33 @@ def test_it_is_shared_like_the_end_date():
 
 
 @story
-def test_a_resignation_ends_it(c):
-    c.sheet(expires="lifetime")
-    c.sheet(expires="lifetime", status="left")
-    has_no_life(c, status="left")
-    equal(c.sheet(expires="lifetime", without=["status"])["changed"], 0)
-    c.edit("status=active")
-    has_no_life(c, expires=THIS)
+def test_a_wrong_status_does_not_end_it(c):
+    c.sheet(expires="", status="Life member")
+    for status in "left", "suspended":
+        c.sheet(expires="", status=status)
+        has_life(c, status)
+        c.sheet("--answer", "accept = changes-wait", expires="", status="Life member")
+        has_life(c)
+    for status in "left", "lapsed", "pending":
+        c.edit("status=" + status)
+        c.edit("status=active")
+        has_life(c)
 
 
 @story
-def test_a_lapse_by_mistake_does_not(c):
-    c.sheet(expires="lifetime")
-    c.edit("status=lapsed")
-    c.edit("status=active")
-    has_life(c)
+def test_someone_who_has_left(c):
+    c.sheet(status="left")
+    equal(c.sheet(expires="lifetime", without=["status"])["changed"], 0)
+    c.edit("expires=life")
+    has_life(c, "left")
+    c.sheet(expires=NEXT, exits=4, **TREASURER)
+    accept(c.node, expires=NEXT, status="active")
+    has_no_life(c, expires=NEXT)
 
 
 @story
 def test_a_row_that_knows_of_it_sets_the_status(c):
-    for status in "pending", "lapsed":
+    for status in "lapsed", "pending":
         c.sheet(expires="lifetime")
         has_life(c)
         c.sheet(expires="lifetime", status=status)

@@ -44,6 +44,18 @@ def tick_and_clear(browser: Browser, fr: Node) -> None:
     equal(end_of(fr, ida), THIS)
 
 
+def correct_a_wrong_status(browser: Browser, fr: Node) -> None:
+    eva = fr.add(name="Eva Lind", status="left", expires="2030-12-31")["id"]
+    browser.open(f"member/{eva}/edit")
+    browser.press("", BOX)
+    save(browser, "Left\nFor life")
+    for status in "Active", "Left", "Active":
+        browser.open(f"member/{eva}/edit")
+        browser.choose("#field-status", status.lower())
+        save(browser, status + "\nFor life")
+    equal(end_of(fr, eva), "life")
+
+
 def choose_the_class(browser: Browser, fr: Node) -> None:
     browser.open("add")
     browser.type("#field-name", "Maya Foster")
@@ -130,7 +142,8 @@ def test_life_members():
         fr = f.join("fr")
         f.agree()
         with browser_of(fr) as browser:
-            for step in tick_and_clear, choose_the_class, fix_the_undated, activate_a_late_payer:
+            for step in (tick_and_clear, correct_a_wrong_status, choose_the_class, fix_the_undated,
+                         activate_a_late_payer):
                 step(browser, fr)
             import_amounts(browser)
             browser.is_well()

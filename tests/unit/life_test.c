@@ -25,6 +25,7 @@ static void test_a_date_outweighs_the_mark(void **state)
     } cases[] = {
         { "", "", "" },
         { "", LIFE_YES, LIFE_WORD },
+        { "", "5f3a09c2d41b7e68", LIFE_WORD }, /* version 1.9.0 has named a list */
         { "2031-12-31", "", "2031-12-31" },
         { "2031-12-31", LIFE_YES, "2031-12-31" },
     };
