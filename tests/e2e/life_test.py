@@ -341,7 +341,8 @@ def test_an_unpaid_order_outranks_nothing(c):
         put("A", status="active", expires="life")
         has_life(c)
         order("B")
-        load(c.node, [{"Member number": "B", "Name": c.name, "Status": "active", "Paid until": THIS}])
+        load(c.node, [{"Member number": "B", "Name": c.name, "Status": "active",
+                       "Paid until": THIS}])
         has_no_life(c, status="active", expires=THIS)
         order("C")
         c.renew()
