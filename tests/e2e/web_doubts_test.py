@@ -12,6 +12,7 @@ from days_test import equal
 from doubts_test import DUES, ELECTION, count, declare
 from federation import check
 from homes_test import join
+from support import write
 from voters_test import PAID, UNPAID, add, settle
 from web_days_test import SHEET, finish_dialog, rows_of
 
@@ -23,6 +24,8 @@ def plant_faults(f, de, fr, lu, uk):
     add(de, "Ann")
     add(lu, "Ann")
     uk.ctl("members", "edit", add(uk, "Undated"), "expires=")
+    uk.ctl("import", write(f, "list.csv", "Name,Email\nUndated,other@example.org\n"), "--apply",
+           check=False)
     settle(f)
 
 
@@ -38,6 +41,7 @@ def check_names(browser):
     browser.open("day/" + ELECTION)
     browser.sees(".day-summary", "Voters\n8\nMembers in the federation\n11")
     equal(len(browser.all(".day-review tbody tr")), 4)
+    browser.sees(".day-review tr", "1 imported row was waiting for an answer")
     browser.fits("doubts-day")
     browser.press("1 person counts twice.")
     browser.sees("main tr", "Ann\tann@example.org\tChapter de\tActive")

@@ -5,8 +5,8 @@ import { moneyOf } from "./amounts.js";
 import { notesOfDifferences } from "./day_classes.js";
 import { sayDoubts } from "./day_doubts.js";
 import { drawNotes } from "./day_notes.js";
-import { el, fillText } from "./dom.js";
-import { _, date } from "./language.js";
+import { el, fill, fillText } from "./dom.js";
+import { _, date, n_, number } from "./language.js";
 import { askSeats, contactOf, drawContact } from "./seats.js";
 import { figureColumn, table } from "./table.js";
 
@@ -37,11 +37,16 @@ const sayWhy = (row) => [
     row.list_read && fillText(_("List last read: {when}"), { when: date(row.list_read.slice(0, 10)) }),
 ].filter(Boolean).join(" ");
 
+const sayInReview = ({ in_review: count }) => count > 0 && fill(
+    n_("{count} imported row was waiting for an answer that could change the count. The secretary answers it on the import page.",
+       "{count} imported rows were waiting for answers that could change the count. The secretary answers them on the import page.",
+       count), { count: number(count) });
+
 /* Each number of people leads to their names, if this node has them. */
 function drawProblem(day, row) {
     const href = `#/day/${day.date}/doubts/${row.chapter}`;
 
-    return [sayWhy(row), ...sayDoubts(row).map((text) => row.named > 0 ? el("a", { href }, text) : text)]
+    return [sayWhy(row), ...sayDoubts(row).map((text) => row.named > 0 ? el("a", { href }, text) : text), sayInReview(row)]
         .filter(Boolean).map((line) => el("div", {}, line));
 }
 

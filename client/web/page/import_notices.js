@@ -10,8 +10,7 @@ const SHOWN = 3; /* notices of one kind, before the others are folded */
 
 /* Notices that the page shows in another way, or that ask nothing of the user. */
 const shownElsewhere = new Set(["encoding-guessed", "columns-read", "column-kept", "column-not-read", "country-read",
-                                "map-remembered", "reviews-wait", "changes-wait", "sheet-chosen",
-                                "category-unknown"]);
+                                "map-remembered", "reviews-wait", "changes-wait", "sheet-chosen", "category-unknown"]);
 /* Notices that only explain.  Any other one is a warning, so that a new kind is not missed. */
 const harmless = new Set(["names-joined", "names-turned", "dates-decided", "date-completed", "calendar-read",
                           "text-repaired", "matched-by-name", "column-shortened", "joined-kept",

@@ -30,10 +30,11 @@ async function offerCountry(place, page) {
 async function showStart(main, page, receipt) {
     const mirrored = await isMirrored().catch(() => false); /* the receipt must still be shown */
     const [reviews, source, offer] = [drawReviewPlace(), el("section", {}), el("div", {})];
+    const zone = drawDropZone(page.signal, () => showLists(main, page));
 
     replace(main, heading(_("Import members"), el("a", { href: "#/changes" }, _("Recent changes"))),
-            receipt?.element, offer, mirrored && drawMirrorNote(), source, reviews,
-            drawDropZone(page.signal, () => showLists(main, page)), drawOwnTool());
+            receipt?.element, offer, mirrored && drawMirrorNote(), source,
+            receipt ? [reviews, zone] : [zone, reviews], drawOwnTool());
     receipt?.element.querySelector("h2").focus();
     await Promise.all(page.readOnly ? []
         : [drawWaitingRows(reviews, { changed: (answers) => receipt?.noteAnswers(answers, page) }), drawSource(source, page),

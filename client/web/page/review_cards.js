@@ -62,7 +62,7 @@ export function drawPersonCard(review, answer) {
 
 const sayWriter = (writer) => writer && [
     writer.import ? importTitle(writer) : fill(_("Edited {by}"), { by: el("span", {}, authorOf(writer)).textContent }),
-    " · ", time(writer.time)];
+    el("time", { datetime: writer.time }, time(writer.time))];
 
 function drawCell(review, cell, answer, problems) {
     const { field, reason, listed, stored, stored_by: writer } = cell;
