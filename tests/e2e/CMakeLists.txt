@@ -73,7 +73,7 @@ set(quick_web_year test_a_secretarys_year)
 # Only the listed cases of these files form e2e_NAME_test_slow.
 set(slow_homes test_a_date_that_version_1_8_opened)
 set(slow_import_paid test_lists_go_on_after_an_upgrade)
-set(slow_import_stale test_edits_under_an_older_version
+set(slow_import_changes test_edits_under_an_older_version
     test_notes_that_an_older_version_has_ignored)
 set(slow_own_fields test_marks_under_the_old_name_hold)
 set(slow_undated test_an_upgrade_changes_nobody)

@@ -79,10 +79,11 @@ def test_a_nightly_put_undoes_nothing():
         row = {**ANA, "status": "active", "expires": "2020-01-01"}
         path = "/members/" + api.expect(201, "PUT", BY + "1", row)["id"]
         member = api.expect(200, "PATCH", path, {"mail": "no", "status": "lapsed"})["member"]
-        for fields in ({**row, "mail": "yes"}, {"mail": "", "status": ""}):
+        for fields, more in (({**row, "mail": "yes"}, ["edit-kept"]),
+                             ({"mail": "", "status": ""}, [])):
             saved = api.expect(200, "PUT", BY + "1", fields)
             equal(saved["member"], member)
-            equal([x["code"] for x in saved["warnings"]], ["still-unsubscribed"])
+            equal([x["code"] for x in saved["warnings"]], ["still-unsubscribed", *more])
         api.expect(404, "PUT", BY + "1/", row)
         renewed = api.expect(200, "PUT", BY + "1", {**row, "expires": "2099-01-01", "mail": "no"})
         equal((renewed["member"]["status"], renewed.get("warnings")), ("active", None))

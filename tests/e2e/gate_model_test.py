@@ -100,7 +100,8 @@ class World:
         member = self.free.pop()
         self.run("members", "edit", member["id"], "status=lapsed")
         path = save(self.fr, [{"id": member["id"], "name": member["name"], "status": "active"}])
-        number = self.fr.json("import", path, "--apply")["import_id"]
+        number = self.fr.json("import", path, "--apply",
+                              "--answer", "accept = changes-wait")["import_id"]
         self.run("members", "renew", member["id"], "--until", LATE)
         self.paid.add(member["name"])
         return lambda: self.run("import", "undo", str(number))

@@ -13,6 +13,7 @@ from dated import Dated
 from federation import MENDED, Federation, check, main, wait_until
 from short_list_test import CHAPTERCTL, relayed
 from transfers_test import answer, offer, sees
+from waiting_cells import accept, waiting
 
 BY = "/members/by-external-id/"
 PAST, SOON, LATE = "2020-12-31", "2090-12-31", "2099-12-31"
@@ -74,9 +75,10 @@ def test_a_number_has_one_member():
                           **listed)["results"]
         equal(refused["cause"], "number-taken")
 
-        moved = imported(hq, [person(BOB, 1)])
+        imported(hq, [person(BOB, 1)])
+        moved = accept(hq, external_id="M1")
         equal(by_name(hq, "external_id"), [(ANN, ""), (BOB, "M1")])
-        hq.ctl("import", "undo", str(moved["import_id"]))
+        hq.ctl("import", "undo", str(moved["import"]))
         equal(by_name(hq, "external_id"), [(ANN, "M1"), (BOB, "M2")])
 
         api.expect(422, "PUT", BY + "M1", person(CID, country="Nowhere"))
@@ -156,7 +158,7 @@ def test_writes_between_a_plan_and_its_changes():
               [(ANN, "active", LATE, "Lyon"), (BOB, "active", SOON, "Lyon"),
                (CID, "active", SOON, "Lyon"), (EVE, "active", LATE, None),
                ("Hal Iver", "lapsed", None, None), ("Ida Jung", "active", SOON, "Lyon")])
-        check("renewal-kept" in codes(result), result)
+        equal(waiting(hq), [{"expires": SOON}])
         equal(len(hq.json("import", "list")), 1)
 
 
@@ -194,29 +196,32 @@ def test_older_facts():
     with Federation() as f, api_of(f.hq) as api:
         hq = f.hq
         ann = add(hq, **person(ANN, 1, status="left"))
-        reactivation = imported(hq, [person(ANN, 1, status="active")])["import_id"]
+        imported(hq, [person(ANN, 1, status="active")])
+        reactivation = accept(hq, status="active")["import"]
         hq.ctl("members", "edit", ann, "expires=" + LATE)
         told = hq.ctl("import", "undo", str(reactivation), check=False)[1]
         check("has renewed since" in told, told)
         old = {"status": "lapsed", "expires": PAST}
         for row in (person(ANN, 1, **old), person(ANN, id=ann, **old),
                     person(ANN, status="lapsed"), person(ANN, status="left", expires=PAST)):
-            equal(codes(imported(hq, [row])), ["renewal-kept"])
+            result = imported(hq, [row])
+            equal((row, result["changed"], result["waiting"] + result["kept"] > 0), (row, 0, True))
         equal(codes(imported(hq, [person(BOB)], "--absent", "lapse", "--force")), ["not-lapsed"])
         hq.ctl("source", "set", save(hq, [person(ANN, **old), person(BOB, **old)], -60))
         hq.ctl("source", "run")
         with open(save(hq, [person(ANN, **old)]), "rb") as file:
             equal(api.expect(200, "POST", "/imports", file.read(), apply=True)["changed"], 0)
         saved = api.send("PUT", BY + "M1", person(ANN, city="Lyon", **old))
-        equal(codes(saved.body), ["renewal-kept"])
+        equal(codes(saved.body), ["changes-wait"])
         equal([saved.body["member"][x] for x in ("status", "expires", "city")],
               ["active", LATE, "Lyon"])
 
         # A writer who has seen the renewal may take it back, and is told so.
         equal(codes(api.expect(200, "PUT", BY + "M1", {"expires": SOON},
                                {"If-Match": saved.headers["ETag"]})), ["ends-earlier"])
-        equal(codes(api.expect(200, "PUT", BY + "M1", {"status": "lapsed"})), ["lapses-paid"])
-        check("ends-earlier" in codes(imported(hq, [person(ANN, id=ann, **old)], age_s=-60)), "")
+        hq.ctl("import", "review", "all", "reject")
+        fresh = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 2))
+        check("ends-earlier" in codes(imported(hq, [person(ANN, id=ann, updated=fresh, **old)])), "")
         equal(by_name(hq, "expires")[0], (ANN, PAST))
 
 
@@ -296,6 +301,8 @@ def test_an_unchanged_list_keeps_the_result_of_a_merge():
             imported(hq, [{**keys[0], "status": latest, "Year": time.strftime("%Y")},
                           {**keys[1], "status": "active", "Year": "2020"},
                           {**keys[1], "status": earlier, "Year": "2019"}], age_s=-2)
+            if latest == "active":
+                accept(hq, status=latest)  # she has left, and no new term shows that this is newer
             equal(hq.json("members", "show", ids[0])["status"], latest)
 
 

@@ -17,6 +17,7 @@ from import_classes_test import NAMES, codes, give, listed
 from list_server import ListServer, alarms, runs, written
 from mirror_test import load, named, roster, text_of
 from page_server import page_of
+from waiting_cells import accept
 from web_days_test import SHEET, rows_of
 
 MIRROR = ("--apply", "--mode=mirror")
@@ -69,8 +70,8 @@ def check_adoption(hq, de):
         equal([x["answer"] for x in stop["questions"][-1]["choices"]],
               ["applies_to = Section", "applies_to = none"])
         check("which-class" not in codes(stop), stop)
-    check("applies_to" not in give(hq, text, options=())["preview"]["rows"][0]["fields"],
-          "a script's list has changed its meaning")
+    unasked = give(hq, text, "member_class = none", options=())["preview"]["rows"][0]["fields"]
+    check("applies_to" not in unasked, "a script's list has changed its meaning")
     result = give(hq, text.replace("Fay@", "other@"), "applies_to = Section",
                   "member_class = Grade", options=())
     equal([x["text"].split(": ")[1] for x in result["notices"] if x["code"].startswith("links-")],
@@ -115,7 +116,8 @@ def check_workbooks(hq, de, dc):
                          (de, {"hq_id", "hq_link", "hq_version"})):
         node.ctl("export", "--for", "excel", "-o", str(path))
         header = node.ctl("export")[1].splitlines()[0].split(",")
-        equal(columns(path.read_bytes()), (header, hidden))
+        found, found_hidden = columns(path.read_bytes())
+        equal((sorted(found), found_hidden), (sorted(header + ["updated"]), hidden | {"updated"}))
         result = node.json("import", str(path))
         equal((result["same"], codes(result)), (3, []))
     with page_of(dc) as page:  # of another chapter's members, it sees only hq_link
@@ -136,7 +138,8 @@ def check_guard(hq):
 
     for change in {"applies_to": "none"}, {"status": "left"}:
         equal(questions(12, change, *MIRROR), ["many-leave"])
-        equal(questions(7, change, "--mode=mirror") + questions(12, change), [])
+        check("many-leave" in questions(12, change), "an update is not asked")
+        equal(questions(7, change, "--mode=mirror"), [])
     equal(questions(12, {"status": "lapsed"}, "--mode=mirror"), [])
     equal(questions(12, change, *MIRROR, "--force"), [])
 
@@ -159,6 +162,7 @@ def test_the_list_at_hq():
         check_unchanged(hq, text)
 
         give(hq, listed("applies_to", "dc de", "de", "de"))
+        accept(hq, applies_to="de")  # this is another list
         until(lambda: own(de, "status"), ["pending"] * 3, "de has its applicants")
         exports = {node: node.ctl("export")[1] for node in (hq, de)}
         de.ctl("members", "edit", named(de, NAMES[0])["id"], "status=active", "joined=")

@@ -346,8 +346,8 @@ def test_modes():
         check(sums(f.hq, path, "--apply") == (2, 0, 0, 0), "added")
         check(sums(f.hq, path, "--apply") == (0, 0, 2, 0), "the same file again")
         seq = {m["seq"] for m in members(f.hq).values()}
-        path = write(f, "n.csv", "external_id,name,city,phone\n1,Anne,Paris,+33 2\n2,Bob,Nice,\n"
-                     "3,Cid,Metz,\n")
+        path = write(f, "n.csv", "external_id,name,city,phone\n1,Anne,Paris,+33 2\n"
+                     "2,Bob,Nice,+33 1\n3,Cid,Metz,\n")
         for mode, counts in (("update", (1, 2, 0, 0)), ("fill", (1, 2, 0, 0)),
                              ("skip", (1, 0, 2, 0))):
             check(sums(f.hq, path, "--mode", mode) == counts, mode)

@@ -83,7 +83,8 @@ def test_every_way_of_writing_agrees():
         check("status_change" not in results[4], results[4])
 
         # A cell that only repeats the status is no instruction: see test_an_edited_export_renews.
-        listed = [case for case in CASES if case[2] != case[0]]
+        # A list's new term for someone who has left waits for a person (true_changes_test.py).
+        listed = [case for case in CASES if case[0] not in (case[2], "left")]
         ids = add_cases(f.hq, "Import", listed)
         before = [show(f.hq, member) for member in ids]
         path = write(f, "id,name,expires,status", *(
@@ -111,12 +112,10 @@ def test_an_edited_export_renews():
         path = write(f, *f.hq.ctl("export")[1].replace(PAST, FUTURE).splitlines())
         f.hq.ctl("import", path, "--apply")
         check(show(f.hq, ann)["status"] == "active", show(f.hq, ann))
-        os.utime(path, (seconds_of(YESTERDAY),) * 2)
-        again = f.hq.json("import", path)
-        check(again["changed"] == 0 and codes(again) == ["renewal-kept"], again)
-        os.utime(path, (seconds_of(FUTURE),) * 2)
-        again = f.hq.json("import", path)
-        check([x["code"] for x in again["notices"]] == ["lapses-paid"], again)
+        for saved in YESTERDAY, FUTURE:
+            os.utime(path, (seconds_of(saved),) * 2)
+            again = f.hq.json("import", path)
+            check(again["changed"] == 0 and codes(again) == ["edit-kept"], again)
 
 
 def test_undo_and_restore_are_exact():

@@ -16,6 +16,7 @@ from federation import CLEARED, Federation, check, main
 from list_server import ListServer, alarms, runs, stops, written
 from page_server import page_of
 from transfers_test import answer, offer, sees
+from waiting_cells import accept
 
 FIRST = "Ana Anne Bruno Clara Denis Eva Hugo Ida".split()
 LAST = "Arnaud Bertin Caron Delmas Engel Fabre Graf Hamel Joly Klein".split()
@@ -133,6 +134,8 @@ def follow(seed):
     tool, columns = Tool(seed), SHAPES[seed % len(SHAPES)]
     # A rejected row leaves its member alone, so the rows of one person must not contradict.
     options = ("--force", "--answer", "accept = several-rows", *ACCEPTED)
+    if "expires" in columns:
+        options += ("--answer", "active = empty cells in expires")
     usual = {"columns": columns, "status": (0, 4)}  # a row may repeat another
     with Federation() as f:
         for step in range(12):
@@ -323,16 +326,15 @@ def test_guards():
 
 
 def test_most_lapse_far_down_a_list():
-    """Released versions overlook these rows, so their answer must not stop a script."""
     with Federation() as f:
         rows = [{"name": "%s %s" % (FIRST[i % 8], LAST[i // 8]), "email": "m%d@example.org" % i,
                  "Paid": "%d.50" % (20 + i)} for i in range(70)]
         options = ("--apply", "--answer", "paid = Paid", "--answer", "lapsed = 0 in Paid")
         load(f.hq, rows, *options)
         unpaid = [{**row, "Paid": "0"} for row in rows]
-        stopped = load(f.hq, rows[:30] + unpaid[30:], *options, status=(1,))
+        stopped = load(f.hq, rows[:32] + unpaid[32:], *options, status=(1,))
         check("most-lapse" in stopped["stderr"], stopped)
-        check("most-lapse" in codes(load(f.hq, rows[:32] + unpaid[32:], *options)), "a notice")
+        load(f.hq, rows[:32] + unpaid[32:], *options, "--answer", "accept = most-lapse")
         check(sum(x["status"] == "lapsed" for x in members(f.hq)) == 38, "the answer applies")
 
 
@@ -382,8 +384,11 @@ def test_an_update_ends_outdated_facts():
         node, rows = f.hq, roster(12, **{"Start Date": "2015-03-10",
                                          "Date of leaving": "9999-12-31"})
 
-        def update(first, *options):
-            load(node, [{**rows[0], **row} for row in first] + rows[1:], "--apply", *options)
+        def update(first, *options, waits=None):
+            load(node, [{**rows[0], **row} for row in first] + rows[1:], "--apply", *options,
+                 status=(4 if waits else 0,))
+            if waits:
+                accept(node, **waits)
             member = named(node, rows[0]["name"])
             return member["status"], member.get("expires")
 
@@ -392,10 +397,11 @@ def test_an_update_ends_outdated_facts():
         check(update([{}]) == ("active", None), "it is withdrawn")
         left = {"Date of leaving": "2023-12-20"}
         check(update([left])[0] == "left", "the member leaves")
-        check(update([left, {"Start Date": "2025-01-15", "Date of leaving": ""}])[0] == "active",
-              "the member rejoins")
+        back = {"Start Date": "2025-01-15", "Date of leaving": ""}
+        check(update([left, back], waits={"status": "active"})[0] == "active", "the member rejoins")
         check(update([], "--absent", "lapse")[0] == "lapsed", "one of twelve needs no --force")
-        check(update([{}], "--absent", "lapse")[0] == "active", "the member returns")
+        former = {"status": "active", "Date of leaving": "9999-12-31"}
+        check(update([{}], "--absent", "lapse", waits=former)[0] == "active", "the member returns")
         check_only_the_listed_lapse(node, rows)
 
         ana = {"name": rows[0]["name"], "email": rows[0]["email"]}

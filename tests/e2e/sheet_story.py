@@ -19,6 +19,7 @@ HEADINGS = {"external_id": "Member number", "name": "Name", "email": "E-mail", "
             "phone": "Phone", "status": "Status", "expires": "Paid until"}
 FIRST = "Ada Bruno Carla Dmitri Elif Farid Greta Hugo Ines Jonas".split()
 LAST = "Arnaud Becker Costa Dubois Eriksen Fontaine".split()
+WAITS = 4  # the exit code
 ACCEPT = ("--answer", "accept = reverts-edit")
 
 
@@ -53,22 +54,29 @@ def write(node, rows, days_old=0):
     return path
 
 
-def ctl(node, *arguments, **options):
-    """Run chapterctl at the federation's time."""
+def at_its_time(node):
+    """Give the node's clock to the programs that start in this context."""
     clock = clock_environment(BIN, node.federation.write_clock(node.code))
-    with mock.patch.dict(os.environ, clock):
+    return mock.patch.dict(os.environ, clock, CLOCKS_ALL="1")
+
+
+def ctl(node, *arguments, **options):
+    with at_its_time(node):
         return node.ctl(*arguments, **options)
 
 
 def load(node, rows, *options, days_old=0, exits=0):
-    """Import the rows, and check that a dry run foresees the result."""
+    """Import the rows, and check that a dry run foresees the result.  With exits=None, cells may
+    wait or not."""
     path = write(node, rows, days_old)
     results = []
     for how in ([], ["--apply"]):
         code, out, error = ctl(node, "--json", "import", path, *options, *how, check=False)
-        check(code == exits, "the import exited with %d: %s%s" % (code, out[:900], error))
+        wanted = WAITS if exits is None and code and out and json.loads(out)["waiting"] else exits
+        check(code == (wanted or 0), "the import exited with %d: %s%s" % (code, out[:900], error))
         results.append(json.loads(out))
-    dry, real = ([x.get(key) for key in ("added", "changed", "kept", "warnings")] for x in results)
+    dry, real = ([x.get(key) for key in ("added", "changed", "kept", "waiting", "warnings")]
+                 for x in results)
     equal(dry, real)
     return results[1]
 

@@ -3,10 +3,10 @@
 she copies a change into the sheet later, and in most months she imports it.  After each import,
 every field must be what she last intended.
 
-An import may refuse two kinds of change, if it names the row: an emptied cell, and a value that she
-has replaced in chapterd while the sheet has not caught up.  She then repeats the change in
-chapterd.  She edits no field whose change waits in the sheet, because nobody could tell which came
-last.
+An import may ask about two kinds of change: an emptied cell, and a value that the field has had
+before.  It also asks if the field has changed in both places since the last import.  She accepts
+what she has intended, and rejects the rest.  She edits no field whose change waits in the sheet,
+because nobody could tell which came last.
 
 CHAPTERD_SHEET_SEEDS="5 6 7" plays other years."""
 
@@ -15,8 +15,9 @@ import os
 import random
 
 from api import equal
-from federation import main
+from federation import check, main
 from sheet_story import HEADINGS, chapter, load, people
+from waiting_cells import changes
 
 SEEDS = [int(word) for word in os.environ.get("CHAPTERD_SHEET_SEEDS", "1 2").split()]
 FIELDS = ["email", "city", "phone", "member_class", "status", "expires"]
@@ -38,7 +39,8 @@ class Year:
         self.first_emails = [x["email"] for x in self.wanted]
         self.former = {}  # cell -> its value before the last change
         self.waiting = set()  # cells that have changed in the sheet since the last import
-        self.replaced = collections.defaultdict(set)  # in chapterd, since the sheet last agreed
+        self.had = collections.defaultdict(set)  # cell -> all its earlier values
+        self.edited = set()  # cells that have changed in chapterd since the last import
         node.ctl("classes", "set", "student=no-vote", "senior=vote")
         self.load(self.sheet)
         by_name = {x["name"]: x["id"] for x in node.json("export")}
@@ -75,10 +77,11 @@ class Year:
             return
         if by_hand:
             self.edit(at, field, value)
-            self.replaced[at, field].add(self.wanted[at][field])
+            self.edited.add((at, field))
         else:
             self.sheet[at][field] = value
             self.waiting.add((at, field))
+        self.had[at, field].add(self.wanted[at][field])
         self.former[at, field], self.wanted[at][field] = self.wanted[at][field], value
 
     def catch_up(self):
@@ -88,12 +91,22 @@ class Year:
                 self.waiting.add((at, field))
 
     def load(self, sheet, *without):
-        """Import a sheet, and return the positions of the rows that the import names."""
         fields = [x for x in [*HEADINGS, "member_class"] if x not in [*without, *self.without]]
         # Otherwise the daemon may lapse someone between the dry run and the import.
         self.node.ctl("members", "lapse", "--confirm")
-        result = load(self.node, [{HEADINGS.get(x, x): row[x] for x in fields} for row in sheet])
-        return {notice["row"] - 2 for notice in result["notices"]}
+        rows = [{HEADINGS.get(x, x): row[x] for x in fields} for row in sheet]
+        equal(load(self.node, rows, exits=None)["rejected"], 0)
+        for review in changes(self.node):
+            for field, value in review["fields"].items():
+                self.answer(review, field, value or "")
+
+    def answer(self, review, field, value):
+        at = self.ids.index(review["member"]["id"])
+        together = ["status", "expires"] if field in ("status", "expires") else [field]
+        check(value in {"", *self.had[at, field]} or any((at, x) in self.edited for x in together),
+              (self.seed, "a needless question", review))
+        self.node.ask("review.answer", id=review["id"], field=field,
+                      answer="accept" if value == self.wanted[at][field] else "reject")
 
     def wrong(self, today):
         """Whether an overdue member has lapsed yet is not her decision."""
@@ -105,18 +118,12 @@ class Year:
                 and ((got, wanted[field]) != ("lapsed", "active") or wanted["expires"] >= today)}
 
     def import_and_check(self, today):
-        named = self.load(self.sheet, *["expires"] * self.treasurer)
+        self.load(self.sheet, *["expires"] * self.treasurer)
         if self.treasurer:
             fees = [{**row, "email": email} for row, email in zip(self.sheet, self.first_emails)]
-            named |= self.load(fees, "city", "phone", "member_class", "status")
-        for (at, field), (_, value) in self.wrong(today).items():
-            may_refuse = at in named and value in {"", *self.replaced[at, field]}
-            if (at, field) in self.waiting and may_refuse:
-                self.edit(at, field, value)
+            self.load(fees, "city", "phone", "member_class", "status")
         equal((self.seed, today, self.wrong(today)), (self.seed, today, {}))
-        for at, field in list(self.replaced):
-            if self.sheet[at][field] == self.wanted[at][field]:
-                del self.replaced[at, field]
+        self.edited.clear()
         self.waiting.clear()
 
     def play(self):

@@ -104,7 +104,8 @@ def test_the_same_from_few_bytes():
             said = [json.loads(f.hq.ctl("--json", "import", file, *more, check=False)[1])["notices"]
                     for more in ((), ("--absent", "lapse", "--force"))]
             check(said[0] == said[1], said)
-        check(sums(f.hq, path, "--apply") == (1, 4, 1, 1), "what the rows mean")
+        check(sums(f.hq, path, "--apply", "--answer", "accept = changes-wait") == (1, 4, 1, 1),
+              "what the rows mean")
 
 
 def test_what_needs_all_members():
@@ -146,8 +147,8 @@ def test_a_daemon_that_is_too_old():
     """A command stops if the reply lacks a key without which its result would be wrong."""
     with Federation() as f:
         path = write(f, "list.csv", "name\nAnn Abel\n")
-        for key, *args in (("edit_notes", "import", path), ("members", "status"),
-                           ("edit_notes", "import", path, "--apply"), ("members", "export"),
+        for key, *args in (("edit_base", "import", path), ("members", "status"),
+                           ("edit_base", "import", path, "--apply"), ("members", "export"),
                            ("revoked_rows", "counts"), ("backup_key", "keys", "backup")):
             def drop(reply, key=key.encode()):
                 return reply.replace(key, key[:-1] + bytes([key[-1] + 1]))

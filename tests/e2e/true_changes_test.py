@@ -1,16 +1,26 @@
 # SPDX-License-Identifier: MPL-2.0
-"""The rule about stale cells must not hold back a true change.  Each of its limits has stories,
-and some of them guard the other side: what the rule protects must stay."""
+"""A true change arrives, at once or after one answer.  Some stories guard the other side: an
+outdated cell replaces nothing."""
+
+import time
 
 from api import api_of, equal
 from federation import check, main
 from questions_test import on_terminal
-from sheet_story import NEXT, THIS, cases, ctl, kept, load, story, warnings, write
+from sheet_story import NEXT, THIS, WAITS, cases, ctl, kept, load, story, warnings, write
+from waiting_cells import accept, reject, waiting
 
 TREASURER = {"without": ["phone", "status"], "more": "Bank"}
 
 
-# --- 1. A file of changes
+def dated_export(c, **hers):
+    """Like the browser's, it says when it was made."""
+    now = time.gmtime(time.time() + c.node.federation.ahead)
+    return [{**row, "updated": time.strftime("%Y-%m-%dT%H:%M:%SZ", now)}
+            for row in c.export(**hers)]
+
+
+# --- A file of changes
 
 
 @story
@@ -22,11 +32,21 @@ def test_an_export_gets_a_new_value(c):
 
 
 @story
+def test_a_value_is_typed_into_an_export_from_before_an_edit(c):
+    c.sheet()
+    saved = c.export(city="Laval", phone="+33 6 39 98 11 11")
+    c.edit("city=Brest")
+    load(c.node, saved, exits=WAITS)
+    c.has(phone="+33 6 39 98 11 11")
+    accept(c.node, city="Laval")
+
+
+@story
 def test_an_export_takes_a_renewal_back(c):
     c.sheet()
     c.renew()
-    load(c.node, c.export(expires=THIS))
-    c.has(expires=THIS)
+    load(c.node, c.export(expires=THIS), exits=WAITS)
+    accept(c.node, expires=THIS)
 
 
 @story
@@ -34,26 +54,31 @@ def test_yesterdays_export_repairs_edits(c):
     c.sheet()
     saved = c.export()
     c.edit("city=X", "phone=")
-    equal(warnings(load(c.node, saved, days_old=1)), ["reverts-edit"])
-    c.has(city="Nantes", phone=c.people[0]["phone"])
+    load(c.node, saved, days_old=1, exits=WAITS)
+    accept(c.node, city="Nantes", phone=c.people[0]["phone"])
 
 
 @story
-def test_an_export_that_undoes_a_shorter_term_warns(c):
+def test_an_export_that_undoes_a_shorter_term_waits(c):
     c.sheet()
     saved = c.export()
     c.edit("expires=2031-06-30")
-    equal(warnings(load(c.node, saved)), ["reverts-edit"])
+    load(c.node, saved, exits=WAITS)
+    reject(c.node, expires=THIS)
+    load(c.node, saved)
+    c.has(expires="2031-06-30")
 
 
 @story
 def test_a_dated_export_corrects_its_own_mistake(c):
     c.sheet()
-    saved = c.export("updated")
     c.node.federation.pass_to("2031-03-11 12:00")
-    for status in "left", "active":
-        load(c.node, [{**x, "status": status} if x["id"] == c.id else x for x in saved])
-        c.has(status=status)
+    saved = dated_export(c)
+    c.node.federation.pass_to("2031-03-12 12:00")
+    load(c.node, [{**x, "status": "left"} if x["id"] == c.id else x for x in saved])
+    c.has(status="left")
+    load(c.node, saved, exits=WAITS)  # an untouched copy looks the same
+    accept(c.node, status="active")
 
 
 @story
@@ -61,7 +86,8 @@ def test_renewed_while_a_listing_is_open(c):
     c.sheet()
     saved = c.export("seq", city="Laval")
     c.renew()
-    load(c.node, saved)
+    load(c.node, saved, exits=WAITS)
+    reject(c.node, expires=THIS)
     c.has(city="Laval", expires=NEXT)
 
 
@@ -70,8 +96,8 @@ def test_a_script_reinstates(c):
     c.sheet()
     for _ in range(2):
         c.edit("status=suspended")
-        load(c.node, [{"external_id": "1001", "name": c.name, "status": "active"}])
-        c.has(status="active")
+        load(c.node, [{"external_id": "1001", "name": c.name, "status": "active"}], exits=WAITS)
+        accept(c.node, status="active")
 
 
 @story
@@ -86,22 +112,21 @@ def test_renewed_in_an_export(c):
 def test_an_export_is_undone(c):
     c.sheet()
     c.node.ctl("import", "undo", str(load(c.node, c.export(city="Brest"))["import_id"]))
-    for city in "Brest", "Nantes":
-        c.sheet(city=city)
-        c.has(city=city)
+    c.sheet(city="Brest")
+    c.has(city="Brest")
 
 
 @story
-def test_the_sheet_repairs_an_older_export(c):
+def test_an_older_export_spoils_nothing(c):
     c.sheet()
     saved = c.export()
     c.sheet(city="Brest", expires=NEXT)
-    load(c.node, saved)
-    c.sheet(city="Brest", expires=NEXT)
+    load(c.node, saved, exits=WAITS)
+    equal(waiting(c.node), [{"city": "Nantes", "expires": THIS}])
     c.has(city="Brest", expires=NEXT)
 
 
-# --- 2. An edit that is taken back
+# --- An edit that is taken back
 
 
 @story
@@ -132,7 +157,7 @@ def test_a_lapsed_member_leaves_by_mistake_and_then_really(c):
     c.has(status="left")
 
 
-# --- 3. A dropped row
+# --- A dropped row
 
 
 @story
@@ -140,21 +165,19 @@ def test_a_row_is_deleted_and_comes_back(c):
     c.sheet()
     c.edit("status=left")
     c.sheet(first=1)
-    equal(warnings(c.sheet()), ["rejoins"])
-    c.has(status="active")
+    c.sheet(exits=WAITS)
+    accept(c.node, status="active")
 
 
 @story
 def test_a_short_version_of_the_sheet_drops_nobody(c):
     c.sheet()
     c.edit("status=left")
-    for first in 8, 4:
-        c.sheet(first=first)
-        c.sheet()
-        c.has(status="left")
+    c.sheet(first=8)
+    equal(kept(c.sheet()), [(2, "status", "active", "left")])
 
 
-# --- 4. A new header
+# --- A new header
 
 
 @story
@@ -162,43 +185,44 @@ def test_she_moves_back(c):
     c.sheet()
     c.edit("city=Brest")
     c.sheet(city="Brest")
-    equal(warnings(c.sheet()), [])
-    c.has(city="Nantes")
+    c.sheet(exits=WAITS)
+    accept(c.node, city="Nantes")
 
 
 @story
-def test_she_moves_back_when_the_sheet_gains_a_column(c):
+def test_she_moves_when_the_sheet_gains_a_column(c):
     c.sheet()
     c.edit("city=Brest")
     c.sheet(city="Brest")
-    equal(warnings(c.sheet(more="Receipt")), [])
-    c.has(city="Nantes")
+    equal(warnings(c.sheet(city="Pau", more="Receipt")), [])
+    c.has(city="Pau")
 
 
 @story
-def test_she_moves_back_long_after_the_new_column(c):
+def test_she_moves_long_after_the_new_column(c):
     c.sheet()
     c.edit("city=Brest")
     c.sheet(city="Brest")
     c.sheet(city="Brest", more="Receipt")
-    c.sheet(more="Receipt")
-    c.has(city="Nantes")
+    c.sheet(city="Pau", more="Receipt")
+    c.has(city="Pau")
 
 
 @story
-def test_she_moves_back_after_an_answer_in_a_dry_run(c):
+def test_she_moves_after_an_answer_in_a_dry_run(c):
     c.sheet()
     c.edit("city=Brest")
     c.sheet(city="Brest")
-    rows = [{**row, "Flag": "unsubscribed" if at == 5 else ""} for at, row in enumerate(c.rows())]
+    rows = [{**row, "Flag": "unsubscribed" if at == 5 else ""}
+            for at, row in enumerate(c.rows(city="Pau"))]
     code, shown = on_terminal(["import", write(c.node, rows)], "own = Flag\n", node=c.node)
     check(code == 0, shown)
     load(c.node, rows)
-    c.has(city="Nantes")
+    c.has(city="Pau")
 
 
 @story
-def test_she_moves_back_in_next_years_sheet(c):
+def test_she_moves_in_next_years_sheet(c):
     def sheet(year, **hers):
         more = {"Badge %d" % year: "blue", "Desk %d/%02d" % (year, (year + 1) % 100): "east"}
         load(c.node, [{**row, **more} for row in c.rows(**hers)])
@@ -206,8 +230,8 @@ def test_she_moves_back_in_next_years_sheet(c):
     c.sheet()
     c.edit("city=Brest")
     sheet(2029, city="Brest")
-    sheet(2030)
-    c.has(city="Nantes")
+    sheet(2030, city="Pau")
+    c.has(city="Pau")
 
 
 @story
@@ -228,7 +252,7 @@ def test_two_sheets_and_an_edit(c):
     c.has(email="new@example.net")
 
 
-# --- 5. A late return
+# --- A late return
 
 
 @story
@@ -238,29 +262,30 @@ def test_she_resigns_and_pays_next_year(c):
     c.node.federation.pass_to("2032-01-10 12:00")
     c.edit("notes=has asked about the fee")
     c.people = [{**x, "expires": NEXT} for x in c.people]
-    equal(warnings(c.sheet(more="Receipt")), ["rejoins", "reverts-edit"])
-    c.has(status="active", expires=NEXT)
+    c.sheet(more="Receipt", exits=WAITS)
+    accept(c.node, status="active", expires=NEXT)
 
 
 @story
 def test_she_pays_and_dies(c):
     c.sheet()
     c.edit("status=left")
-    for day in "2031-03-25", "2031-09-25":
-        c.node.federation.pass_to(day + " 12:00")
-        c.sheet(expires=NEXT)
-        c.has(status="left")
+    c.sheet(expires=NEXT, exits=WAITS)
+    reject(c.node, status="active", expires=NEXT)
+    c.node.federation.pass_to("2031-09-25 12:00")
+    c.sheet(expires=NEXT)
+    c.has(status="left")
 
 
-# --- Changes that need no limit
+# --- Other changes
 
 
 @story
 def test_a_typing_error_is_corrected_twice(c):
     c.sheet(city="Qimper")
     c.edit("city=Quimpre")
-    equal(warnings(c.sheet(city="Quimper")), ["reverts-edit"])
-    c.has(city="Quimper")
+    c.sheet(city="Quimper", exits=WAITS)
+    accept(c.node, city="Quimper")
 
 
 @story
@@ -273,10 +298,11 @@ def test_a_column_of_the_second_sheet_is_left_out(c):
 
 
 @story
-def test_a_good_sheet_repairs_a_bad_one(c):
+def test_a_second_sheet_has_an_old_address(c):
     c.sheet()
+    c.sheet(email="old@example.net", exits=WAITS, **TREASURER)
+    reject(c.node, email="old@example.net")
     c.sheet(email="old@example.net", **TREASURER)
-    c.sheet()
     c.has(email=c.email)
 
 
@@ -310,16 +336,16 @@ def test_lifetime_in_the_wrong_row(c):
 def test_lifetime_is_corrected_by_hand(c):
     c.sheet(expires="lifetime")
     c.edit("expires=" + THIS)
-    equal(kept(c.sheet(expires="lifetime")), [(2, "expires", "lifetime", THIS)])
+    equal(kept(c.sheet(expires="lifetime")), [(2, "expires", "life", THIS)])
     c.has(expires=THIS)
 
 
 @story
 def test_lapsed_beside_an_empty_date(c):
-    c.sheet(without=["expires"])
+    c.sheet(expires="2031-06-30")
     c.edit("expires=" + THIS)
-    c.sheet(expires="", status="lapsed")
-    c.has(status="lapsed")
+    c.sheet(expires="", status="lapsed", exits=WAITS)
+    accept(c.node, status="lapsed")
 
 
 @story

@@ -17,7 +17,7 @@ FIRST = """external_id,name,email,city,phone,diet
 3,Cid,cid@x.example,Nice,03,
 """
 SECOND = """external_id,name,email,city,phone,diet
-1,Anne,anne@x.example,Metz,,
+1,Anne,anne@x.example,Metz,01,
 2,Bob,bob@x.example,Brest,22,fish
 4,Dan,dan@x.example,Lille,04,
 5,Eve,eve@x.example,Tours,05,

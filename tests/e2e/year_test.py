@@ -40,7 +40,7 @@ def check_adding(f: Dated) -> None:
     path = os.path.join(f.dir, "list.csv")
     with open(path, "w") as file:
         file.write("name,email\nFrom List,list@example.org\n")
-    hq.ctl("import", path, "--apply")
+    hq.ctl("import", path, "--apply", "--answer", "paid_until = none")
     equal([m.get("expires") for m in hq.json("members", "list", "--search", "From List")], [None])
 
 

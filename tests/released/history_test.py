@@ -13,6 +13,8 @@ from crashes import kill_at_each_write
 from dated import Dated
 from federation import HEARD, MENDED, Node, check, fit_marker, main, wait_until
 from skips import not_applicable, skip_all
+from support import equal, write
+from waiting_cells import changes
 
 # Keys whose values depend on when or where the question is asked.
 VARYING = {"as_of", "chapters_current", "stale_chapters", "version"}
@@ -161,8 +163,18 @@ def test_0090720():
     same_answers_and_undo("0090720", finish_work, begins="2027-03-15 00:15")
 
 
+def know_former_values(f):
+    """Version 1.9.0 noted the values that edits replaced, so an old export brings none back."""
+    lu = f.nodes["lu"]
+    member, = (m for m in members(lu) if m["email"] == "m0.lu@example.org")
+    path = write(f, "old.csv", "id,name,notes\n%(id)s,%(name)s,canary-note-lu-0\n" % member)
+    lu.ctl("import", path, "--apply", check=False)
+    equal([cell["reason"] for row in changes(lu) for cell in row["cells"]], ["earlier-value"])
+    finish_work(f)
+
+
 def test_6317d9b():
-    same_answers_and_undo("6317d9b", finish_work, begins="2027-03-15 00:15")
+    same_answers_and_undo("6317d9b", know_former_values, begins="2027-03-15 00:15")
 
 
 def test_the_backups():

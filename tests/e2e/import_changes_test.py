@@ -1,20 +1,24 @@
 # SPDX-License-Identifier: MPL-2.0
-"""A cell that still has a replaced value changes nothing, until its list has agreed."""
+"""An import applies what has changed in its list, and the node keeps what it needs to know that."""
 
 import base64
 import json
 import os
 import shutil
+import uuid
 
 from api import api_of, equal
 from applying import approve, begin_applications, linked, sign_up
+from control import Refused
 from federation import CLEARED, MENDED, Federation, check, main
 from former import former_programs, releases_before_last, restart
 from list_server import ListServer, alarms, list_of, people, runs
 from page_server import page_of
 from restores import alarm, go_back, recover, save
-from sheet_story import ACCEPT, NEXT, THIS, cases, chapter, ctl, kept, load, story, warnings, write
+from sheet_story import (ACCEPT, NEXT, THIS, WAITS, at_its_time, cases, chapter, ctl, kept, load,
+                         story, warnings, write)
 from short_list_test import relayed
+from waiting_cells import accept, reject, waiting
 
 PAST = "2030-06-30"
 
@@ -28,7 +32,7 @@ def edit_notes(c):
 
 
 @story
-def test_stale_cells_are_listed(c):
+def test_unchanged_cells_are_listed(c):
     c.sheet()
     c.renew()
     c.edit("email=new@example.org", "phone=")
@@ -38,9 +42,10 @@ def test_stale_cells_are_listed(c):
                                  (2, "phone", c.people[0]["phone"], "")])
     equal(warnings(result), ["edit-kept", "edit-kept", "renewal-kept"])
     c.has(email="new@example.org", expires=NEXT, phone=None, city="Pau")
+    path = write(c.node, c.rows(city="Pau"))
     for how in [], ["--apply"]:
-        text = " ".join(ctl(c.node, "import", write(c.node, c.rows()), *how)[1].split())
-        for words in ('line 2: "%s"' % c.name, "3 cells still have", ACCEPT[1],
+        text = " ".join(ctl(c.node, "import", path, *how)[1].split())
+        for words in ('line 2: "%s"' % c.name, "3 cells have not changed", ACCEPT[1],
                       'Paid until: "%s", but the row gives "%s"' % (NEXT, THIS)):
             check(words in text, text)
 
@@ -54,36 +59,38 @@ def test_one_answer_imports_them_once(c):
     equal(warnings(c.sheet(days_old=2)), ["edit-kept", "renewal-kept", "still-suspended"])
     result = c.sheet(*ACCEPT, days_old=2)
     c.has(city="Nantes", expires=THIS, status="active")
-    check("reverts-edit" in warnings(result) and not kept(result), result)
+    equal(kept(result), [])
     c.node.ctl("import", "undo", str(result["import_id"]))
     equal(len(kept(c.sheet())), 3)
     c.has(city="Brest", expires=NEXT, status="suspended")
 
 
 @story
-def test_an_undo_keeps_a_true_agreement(c):
+def test_an_undone_change_can_be_imported_again(c):
     c.sheet()
-    c.edit("city=Brest")
-    c.sheet(city="Brest")
-    c.node.ctl("import", "undo", str(c.sheet()["import_id"]))
-    c.sheet()
+    c.node.ctl("import", "undo", str(c.sheet(city="Brest")["import_id"]))
     c.has(city="Nantes")
+    c.sheet(city="Brest")
+    c.has(city="Brest")
 
 
 @story
 def test_derived_statuses(c):
     c.sheet(expires=PAST)
     c.edit("status=left")
-    for status in "active", "lapsed", "Paid":
+    for status in "active", "lapsed":
         c.sheet(status=status, expires=PAST)
-        c.has(status="left")
+    c.sheet(status="Paid", expires=PAST, exits=WAITS)
+    reject(c.node, status="active")
+    c.has(status="left")
     c.edit("status=active", "expires=" + NEXT)
     c.sheet(expires=PAST)
     result = c.sheet(status="lapsed", expires=PAST)
-    equal([warnings(result), len(kept(result))], [["renewal-kept"], 2])
+    equal([warnings(result), len(kept(result))], [["edit-kept", "renewal-kept"], 2])
     c.has(status="active", expires=NEXT)
-    c.sheet(status="left", expires=PAST)
-    c.has(status="left", expires=NEXT)
+    c.sheet(status="left", expires=PAST, exits=WAITS)
+    accept(c.node, status="left")
+    c.has(expires=NEXT)
 
 
 @story
@@ -145,26 +152,26 @@ def test_a_put_a_merge_and_a_deletion_are_edits(c):
 
 
 @story
-def test_a_mirror_and_an_unsubscription_win(c):
+def test_a_mirror_wins(c):
     c.sheet(mail="no")
     c.edit("city=Lille", "mail=")
     c.sheet(mail="no")
-    c.has(mail="no", city="Lille")
-    c.sheet("--mode", "mirror")
-    c.has(city="Nantes")
+    c.has(mail=None, city="Lille")
+    c.sheet("--mode", "mirror", mail="no")
+    c.has(mail="no", city="Nantes")
 
 
 @story
-def test_an_emptied_cell_is_noticed(c):
+def test_an_emptied_cell_deletes_nothing_unasked(c):
     def noticed(**cells):
         return [x["text"] for x in c.sheet(**cells)["notices"] if x["code"] == "empty-kept"]
 
     equal(noticed(notes="", kind=""), [])
     c.edit("notes=called")
     equal(noticed(notes="", kind=""), [])
-    text, = noticed(phone="")
-    check('"Phone"' in text, text)
-    c.has(phone=c.people[0]["phone"], notes="called")
+    c.sheet(notes="", kind="", phone="", exits=WAITS)
+    accept(c.node, phone=None)
+    c.has(notes="called")
 
 
 @story
@@ -174,8 +181,8 @@ def test_many_edits_push_nothing_out(c):
     for at in range(0, 1200, 100):
         c.node.apply([{"op": "put", "id": c.id, "fields": {"notes": "visit %d" % n}}
                       for n in range(at, at + 100)])
-    for notes in "first", "visit 1198":
-        equal(len(kept(c.sheet(notes=notes))), 2)
+    equal(len(kept(c.sheet(notes="first"))), 2)
+    c.sheet(notes="visit 1198", exits=WAITS)
     c.has(expires=NEXT, notes="visit 1199")
 
 
@@ -195,7 +202,8 @@ def test_more_edits_than_a_page_or_a_batch():
         result = send(2090)
         equal([result["changed"], result["kept"], len(result["notices"])], [0, count, 300])
         equal(send(2091)["kept"], 0)
-        equal(send(2090)["changed"], count)
+        result = send(2090)
+        equal([result["changed"], result["waiting"]], [0, count])
 
 
 def test_a_source():
@@ -212,7 +220,7 @@ def test_a_source():
         equal(len(kept(runs(f.hq, outcome="imported", added=1, changed=0))), 1)
         server.serve(list_of(reversed(people(21))))
         runs(f.hq, outcome="unchanged", kept=1)
-        check("stale cells: 1" in f.hq.ctl("source", "show")[1], "the count")
+        check("cells that differ: 1" in f.hq.ctl("source", "show")[1], "the count")
         equal([city(), alarms(f.hq)], ["Metz", []])
         runs(f.hq, *ACCEPT, outcome="imported", changed=1)
         equal(city(), "Lyon")
@@ -220,57 +228,46 @@ def test_a_source():
         header, rows = "external_id,name,email,city,status\n", people(21)
         rows = [row.replace("\n", ",active\n") for row in rows]
         server.serve(list_of(rows, header))
-        runs(f.hq, "--accept", "header", "--answer", "status = status", outcome="imported", kept=1)
+        runs(f.hq, "--accept", "header", "--answer", "status = status", outcome="imported")
+        reject(f.hq, status="active")
         server.serve(list_of(rows[:3] + rows[4:], header.replace("city", "town")))
         runs(f.hq, status=1, outcome="stopped")
         server.serve(list_of(rows, header))
         runs(f.hq, changed=0, kept=1)
 
 
-def test_an_unchanged_source_agrees():
+def test_a_source_that_changes_nobody_is_noted():
     with Federation() as f, ListServer() as server:
         f.hq.ctl("source", "set", server.link)
         runs(f.hq, outcome="imported")
         member = f.hq.json("members", "list", "--search", "zoe0@example.org")[0]["id"]
         moved = [people(1, "Metz")[0], *people(20)[1:]]
-        f.hq.ask("members.apply", ops=[{"fields": {"city": "Metz"}, "id": member, "op": "mirror"}])
-        f.hq.ctl("members", "edit", member, "city=Lyon")
-        server.serve(list_of(reversed(people(20))))
-        runs(f.hq, outcome="unchanged")
+        f.hq.ctl("members", "edit", member, "city=Metz")
         server.serve(list_of(moved))
+        runs(f.hq, changed=0, kept=0)
+        server.serve(list_of([people(1, "Pau")[0], *moved[1:]]))
         runs(f.hq, outcome="imported", changed=1)
 
 
 @story
-def test_the_browsers_excel_file(c):
+def test_the_browsers_files_say_when_they_were_made(c):
     c.sheet()
     c.edit("city=Brest")
-    path = os.path.join(c.node.federation.dir, "members.xlsx")
-    with page_of(c.node) as page:
+    c.node.federation.pass_to("2031-03-11 12:00")
+    paths = {form: os.path.join(c.node.federation.dir, name)
+             for form, name in (("excel", "members.xlsx"), ("plain", "export.csv"))}
+    with at_its_time(c.node), page_of(c.node) as page:
         page.enter()
-        body = json.dumps({"ids": [c.id], "format": "excel"}).encode()
-        answer = page.request("POST", "/api/export", body)[2]
-    with open(path, "wb") as file:
-        file.write(base64.b64decode(json.loads(answer)["file"]))
-    equal([x for x in c.node.json("import", path)["notices"] if "updated" in x["text"]], [])
-    c.edit("city=Pau")
-    equal(kept(c.node.json("import", path, "--apply")), [(2, "city", "Brest", "Pau")])
-
-
-@story
-def test_the_browsers_csv_file(c):
-    c.sheet()
-    c.edit("city=Brest")
-    path = os.path.join(c.node.federation.dir, "export.csv")
-    with page_of(c.node) as page:
-        page.enter()
-        data = base64.b64decode(page.ask("export", ids=[c.id], format="plain")[1]["file"])
-    with open(path, "wb") as file:
-        file.write(data)
+        for form, path in paths.items():
+            data = base64.b64decode(page.ask("export", ids=[c.id], format=form)[1]["file"])
+            with open(path, "wb") as file:
+                file.write(data)
     equal(data.decode().splitlines()[0], c.node.ctl("export")[1].splitlines()[0] + ",updated")
-    equal([x for x in c.node.json("import", path)["notices"] if "updated" in x["text"]], [])
     c.edit("city=Pau")
-    equal(kept(c.node.json("import", path, "--apply")), [(2, "city", "Brest", "Pau")])
+    for path in paths.values():
+        result = json.loads(ctl(c.node, "--json", "import", path, "--apply")[1])
+        equal([x for x in result["notices"] if "updated" in x["text"]], [])
+        equal(kept(result), [(2, "city", "Brest", "Pau")])
     c.has(city="Pau")
 
 
@@ -283,8 +280,8 @@ def test_a_linked_member():
         c.edit("phone=+33 6 39 98 11 11")
         equal([field for _, field, _, _ in kept(c.sheet())], ["phone"])
         c.sheet(phone="+33 6 39 98 11 11")
-        c.sheet()
-        c.has(phone=c.people[0]["phone"])
+        c.sheet(exits=WAITS)
+        accept(c.node, phone=c.people[0]["phone"])
         for number in range(14):
             approve(c.node, sign_up(hq, "Applicant " + "abcdefghijklmn"[number] * 5, "fr"))
         c.edit("phone=")
@@ -295,15 +292,16 @@ def test_a_linked_member():
 
 
 @story
-def test_a_list_revives_a_leaver_with_a_warning(c):
+def test_another_list_has_a_leaver(c):
     leaver = [{"Member number": "1001", "Name": c.name, "Status": "left"}]
     c.sheet()
-    for options in [], ["--mode", "mirror"]:
-        load(c.node, leaver)
-        warning, = c.sheet(*options)["warnings"]
-        check(warning["code"] == "rejoins" and c.name in warning["text"], warning)
-        c.has(status="active")
     load(c.node, leaver)
+    equal(kept(c.sheet()), [(2, "status", "active", "left")])
+    warning, = c.sheet("--mode", "mirror")["warnings"]
+    check(warning["code"] == "rejoins" and c.name in warning["text"], warning)
+    c.has(status="active")
+    load(c.node, leaver, exits=WAITS)  # it may be the same file again
+    accept(c.node, status="left")
     c.sheet(name="Someone Else", exits=4)
     review, = c.node.json("import", "review")
     equal(warnings(c.node.json("import", "review", review["id"], "same")), ["rejoins"])
@@ -313,7 +311,11 @@ def test_a_list_revives_a_leaver_with_a_warning(c):
 def test_an_old_file_after_a_newer_list(c):
     c.sheet()
     c.sheet(email="new@example.org", expires=NEXT)
-    equal(warnings(c.sheet(days_old=7)), ["renewal-kept", "reverts-edit"])
+    c.sheet(days_old=7, exits=WAITS)
+    equal(waiting(c.node), [{"email": c.email, "expires": THIS}])
+    c.sheet(email="new@example.org", expires=NEXT)
+    equal(waiting(c.node), [])
+    c.has(email="new@example.org", expires=NEXT)
 
 
 # --- The notes
@@ -322,26 +324,46 @@ def test_an_old_file_after_a_newer_list(c):
 @story
 def test_the_notes_are_personal_data(c):
     c.sheet()
-    equal(edit_notes(c), [])
     c.edit("city=Lille", "phone=")
+    c.sheet(city="Quimperlé", exits=WAITS)
     c.node.kill()
     c.node.start()
-    equal(len(kept(c.sheet())), 2)
+    equal(waiting(c.node), [{"city": "Quimperlé"}])
+    equal(len(kept(c.sheet(city="Quimperlé", exits=WAITS))), 1)
     text, = edit_notes(c)
-    check("2031-03-10" in text and "2 former values" in text, text)
+    check("hashes of 9 values" in text, text)
     for command in ["export"], ["members", "show", c.id]:
-        check("replaced" not in str(c.node.json(*command)), command)
+        check("base" not in str(c.node.json(*command)), command)
     check(c.node.federation.files_contain("hq", "replaced." + c.id), "the note has another name")
     c.node.ctl("members", "erase", c.id, "--wait", str(CLEARED), timeout=2 * CLEARED)
-    equal(c.node.federation.files_contain("hq", "replaced." + c.id), None)
+    for text in "replaced." + c.id, "Quimperl":
+        equal(c.node.federation.files_contain("hq", text), None)
 
 
 @story
 def test_the_note_goes_with_a_removal(c):
     c.sheet()
     c.edit("city=Lille")
+    c.sheet(city="Pau", exits=WAITS)
     c.node.ctl("members", "remove", c.id)
-    equal(edit_notes(c), [])
+    equal([edit_notes(c), waiting(c.node)], [[], []])
+
+
+@story
+def test_malformed_notes_are_refused(c):
+    c.sheet()
+    c.edit("city=Lille")
+    for ops in ([7], [[c.id]], [["nobody", [1, b""]]], [[c.id, 7]], [[c.id, []]], [[c.id, [1]]],
+                [[c.id, [0, b""]]], [[c.id, [2**32, b""]]], [[c.id, [1, b"", {"city": "Pau"}]]],
+                [[c.id, [1, b"", "Pau", "", 2]]], [[c.id, [1, b"", {"city": "Pau"}, 2, ""]]],
+                [[c.id, [1, b"", {"city": [1]}, "", 2]]], [[c.id, [1, b""]]] * 1001):
+        try:
+            check(False, (ops[0], c.node.control.ask("import.base", ops=ops)))
+        except Refused as refused:
+            check("ops" in str(refused), refused)
+    for cells in b"\xff" * 3, b"\x7f" * 20000, b"\xff" * 20000:
+        c.node.ask("import.base", ops=[[c.id, [1, cells]], [str(uuid.uuid4()), [1, cells]]])
+    equal([kept(c.sheet()), waiting(c.node)], [[(2, "city", "Nantes", "Lille")], []])
 
 
 def test_a_restore_brings_back_no_note_of_an_erased_person():
@@ -362,27 +384,40 @@ def test_a_restore_brings_back_no_note_of_an_erased_person():
         equal(kept(c.sheet()), [(2, "city", "Nantes", "Lille")])
 
 
-def edit_without_notes(c):
-    """Import and edit with a version that keeps no notes.  Return the second member's id."""
-    def plain_import(**cells):
-        ctl(c.node, "import", write(c.node, c.rows(**cells)), "--apply")
+def plain_import(c, **cells):
+    ctl(c.node, "import", write(c.node, c.rows(**cells)), "--apply")
 
-    plain_import()
+
+def import_and_edit(c):
+    """Do so with an earlier version.  Return the second member's id."""
+    plain_import(c)
     c.id, other = (next(x["id"] for x in c.members() if x["external_id"] == number)
                    for number in ("1001", "1002"))
     c.edit("notes=called")
-    plain_import(city="Brest")
+    plain_import(c, city="Brest")
     c.renew()
     return other
+
+
+def test_an_export_from_before_the_upgrade():
+    if not (programs := former_programs()):
+        return
+    with chapter(programs=programs) as c:
+        import_and_edit(c)
+        saved = c.export(phone="+33 6 39 98 22 22")
+        c.edit("phone=+33 6 39 98 11 11")
+        restart(c.node)
+        load(c.node, saved, exits=WAITS)
+        reject(c.node, phone="+33 6 39 98 22 22")
 
 
 def test_edits_under_an_older_version():
     for programs in releases_before_last():
         with chapter(programs=programs) as c:
-            edit_without_notes(c)
+            import_and_edit(c)
             restart(c.node)
-            equal(kept(c.sheet()), [(2, "expires", THIS, NEXT)])
-            c.has(city="Nantes", expires=NEXT)
+            c.sheet(exits=WAITS)
+            reject(c.node, city="Nantes", expires=THIS)
 
 
 def test_notes_that_an_older_version_has_ignored():
@@ -390,20 +425,20 @@ def test_notes_that_an_older_version_has_ignored():
     if not (former := former_programs("1.8.0")) or not (later := former_programs("1.9.0")):
         return
     with chapter(programs=former) as c:
-        other = edit_without_notes(c)
+        other = import_and_edit(c)
         restart(c.node, later)
-        c.sheet()
+        plain_import(c)
         c.node.ctl("members", "edit", other, "city=Pau")
         c.edit("city=Laval")
-        c.sheet(city="Laval")
+        plain_import(c, city="Laval")
         c.node.federation.pass_to("2031-03-11 12:00")
         restart(c.node, former)
         c.edit("status=left")
         c.node.ctl("members", "erase", other, check=False)
         restart(c.node)
         del c.people[1]
-        c.sheet()
-        c.has(status="left", expires=NEXT, city="Nantes")
+        c.sheet(exits=WAITS)
+        reject(c.node, status="active", expires=THIS, city="Nantes")
         c.node.ctl("compact")
         c.node.federation.hurry_until(
             lambda: not c.node.federation.files_contain("hq", "replaced." + other), MENDED,
@@ -435,11 +470,11 @@ def test_a_rebuilt_chapter():
             c.node.ctl("members", "edit", member, "status=left")
         check("--mode fill" in rebuild(c.node)["remedy"], "the advice")
         preview = ctl(c.node, "import", write(c.node, c.rows()), check=False)[2]
-        check("--mode fill" in preview and "had left" in preview, preview)
+        check('Status stays "left" until' in " ".join(preview.split()), preview)
         for _ in range(2):
             result = c.sheet("--mode", "fill", exits=4)
             equal([result["added"], result["rejected"]], [0, 3])
-        check("only filled empty" in c.node.ctl("import", "review", "all", "same")[2], "a warning")
+        c.node.ctl("import", "review", "all", "same")
         equal(c.sheet("--mode", "fill")["same"], 12)
         equal(sum(x["status"] == "active" and "phone" in x for x in c.members()), 10)
         c.has(status="left", external_id="1001")
