@@ -3,6 +3,7 @@
  *
  * Part of a turn cannot be taken back, so a merge is validated before anything is written. */
 #include "daemon/members/merge.h"
+#include "daemon/gate/base_notes.h"
 #include "daemon/gate/gate.h"
 #include "daemon/gate/merges.h"
 #include "daemon/gate/waiting_cells.h"
@@ -152,6 +153,16 @@ static enum status apply(struct node *node, struct import *bulk, struct write_op
     return status;
 }
 
+/* A list that had the other record must not undo the values that are kept. */
+static enum status take_note(struct node *node, const struct merge *merge,
+                             const uint8_t keep[ID_SIZE], const uint8_t other[ID_SIZE])
+{
+    struct chapter_view rooms[2];
+
+    return base_notes_merge(&node->turn->txn, keep, own_fields(&merge->merged, &rooms[0]),
+                            other, own_fields(&merge->other, &rooms[1]));
+}
+
 enum status merge_members(struct node *node, struct merge *merge, const uint8_t keep[ID_SIZE],
                           const uint8_t other[ID_SIZE], const char *who,
                           struct write_result *out_result)
@@ -173,6 +184,8 @@ enum status merge_members(struct node *node, struct merge *merge, const uint8_t 
     const struct write_op ops[] = { write_op_remove(FROM_MERGE, other),
                                     op_on(keep, &merge->edit) };
 
+    if (status == OK)
+        status = take_note(node, merge, keep, other);
     if (status == OK)
         status = waiting_move(&node->turn->txn, keep, other);
     if (status == OK)

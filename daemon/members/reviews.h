@@ -47,6 +47,9 @@ enum status reviews_answer(struct node *node, const uint8_t id[ID_SIZE],
 /* Remove a row from review because the user has fixed the problem and it has become a
  * member. */
 enum status reviews_settle(struct node *node, struct slice fields) MUST_CHECK;
+/* Read the row with these fields, even if it was skipped, or return NOT_FOUND. */
+enum status reviews_find(struct store_txn *txn, struct slice fields,
+                         struct review *out) MUST_CHECK;
 /* Return true only if it is certain that no row waits. */
 bool reviews_none(struct node *node);
 /* Delete the rows about erased people among the next `max`, and advance `after`, which is zeros

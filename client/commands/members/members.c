@@ -155,10 +155,12 @@ COMMAND(members_add, "members", "add", "[--again] FIELD=VALUE...",
         "mail=no unsubscribes the member. By default, HQ sees that along with the e-mail\n"
         "address, and fields that are not standard stay in this chapter.\n"
         "\n"
-        "The command warns if this chapter has a member with the same e-mail address,\n"
-        "external id or name, or if the join date is in the future.\n"
+        "The command refuses a member's name together with their e-mail address. It warns\n"
+        "if a member has only one of these or the external id, or if the join date is in\n"
+        "the future.\n"
         "\n"
-        "  --again  add the person even if this chapter erased them earlier\n"
+        "  --again  add the person even if this chapter erased them earlier, or has a\n"
+        "           member with this name and e-mail address\n"
         "\n"
         "Example:\n"
         "  chapterctl members add name='Zoé Roy' country=FR email=zoe@example.fr\n",
@@ -171,7 +173,7 @@ static enum exit_code run_members_add(struct session *session, struct arguments 
     json_t *operation;
     const char *id;
 
-    operation = json_pack("{s:s, s:{}}", "op", "put", "fields");
+    operation = json_pack("{s:s, s:{}, s:b}", "op", "put", "fields", "unique", true);
     fields = json_object_get(operation, "fields");
     if (json_flag(arguments.args, "again")) {
         /* it belongs to the operation */

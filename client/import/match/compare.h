@@ -60,4 +60,24 @@ bool compare_is_likely(const struct row_keys *keys, const struct candidate *one)
  * can take any new name. */
 bool compare_fits_number(const struct row_keys *keys, const struct candidate *one);
 
+/* What pairing.c knows about a member whom no row has matched, and a row. */
+struct loss {
+    bool is_expected;   /* the member is active, and the file has most such members */
+    bool is_listed;     /* the list had the member's row last time */
+    bool is_rare;       /* it has lost few rows */
+    bool is_contested;  /* the row's number or name points to another member */
+    bool shares_word;   /* of the name */
+    unsigned own_cells; /* the row's other values that only this member has */
+};
+
+/* In ascending order of certainty. */
+enum succession { SUCCESSION_NONE, SUCCESSION_DOUBT, SUCCESSION_SURE, SUCCESSION_UNCHANGED };
+/* Judge whether the member's lost row has become this row. */
+enum succession compare_with_lost(const struct row_keys *keys,
+                                  const struct import_member *member,
+                                  const struct candidate *one, const struct loss *loss);
+/* Check whether the row is someone else's, given that the member has another row. */
+bool compare_is_apart(const struct row_keys *keys, const struct import_member *member,
+                      const struct candidate *one);
+
 #endif

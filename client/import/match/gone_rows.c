@@ -18,7 +18,19 @@ struct screening {
     json_t *ops;
     json_t *kept; /* id of a kept member, or "" -> the value of state_gone_row() */
     uint64_t lines[BATCH_ROWS];
+    bool by_name[BATCH_ROWS]; /* the row was sent without its address */
 };
+
+static bool note_namesake(struct import *import, uint64_t line)
+{
+    return json_object_setn_new_nocheck(import->gone_namesakes, (const char *)&line,
+                                        sizeof line, json_true()) == 0;
+}
+
+bool gone_rows_has_namesake(const struct import *import, uint64_t line)
+{
+    return json_object_getn(import->gone_namesakes, (const char *)&line, sizeof line) != NULL;
+}
 
 static enum exit_code send_rows(struct import *import, struct screening *screening)
 {
@@ -27,11 +39,19 @@ static enum exit_code send_rows(struct import *import, struct screening *screeni
     const enum exit_code exit_code =
         session_request(import->session, "import.check", args, &reply);
     const json_t *failed = json_object_get(reply, "failed");
+    uint64_t refused = 0; /* the line of the last row that was refused as it is */
 
     JSON_FOR_EACH (refusal, failed) {
         const char *id = json_text(json_object_get(refusal, "values"), "member");
-        const uint64_t line = screening->lines[(size_t)json_count(refusal, "at") % BATCH_ROWS];
+        const size_t at = (size_t)json_count(refusal, "at") % BATCH_ROWS;
+        const uint64_t line = screening->lines[at];
 
+        if (screening->by_name[at]) {
+            if (line != refused && !note_namesake(import, line))
+                return state_no_memory(import);
+            continue;
+        }
+        refused = line;
         if (json_object_get(screening->kept, id) == NULL)
             (void)json_object_set_new(screening->kept, id, json_object());
         /* A comparison, which has no preview, shows the rows of moved and erased people. */
@@ -49,6 +69,25 @@ static void set_text(json_t *object, const char *name, struct slice text)
     if (text.size != 0 && text.size <= CELL_SIZE_MAX)
         (void)json_object_set_new(object, name,
                                   json_stringn((const char *)text.data, text.size));
+}
+
+/* Return false if memory runs out. */
+static bool add_op(struct import *import, struct screening *screening,
+                   const struct csv_row *row, bool by_name)
+{
+    json_t *values = json_object();
+
+    for (size_t i = 1; i < COUNT_OF(fields); i++) {
+        const size_t place = columns_place(&import->columns, fields[i]);
+
+        if (place != COLUMN_NONE && !import->columns.column[place].for_new &&
+            !(by_name && place == import->columns.email))
+            set_text(values, fields[i], columns_cell(row, place));
+    }
+    screening->lines[json_array_size(screening->ops)] = row->line;
+    screening->by_name[json_array_size(screening->ops)] = by_name;
+    return json_array_append_new(
+               screening->ops, json_pack("{s:o, s:s}", "fields", values, "op", "screen")) == 0;
 }
 
 static enum exit_code screen_row(struct import *import, const struct csv_row *row,
@@ -69,20 +108,13 @@ static enum exit_code screen_row(struct import *import, const struct csv_row *ro
         (!keys.has_id &&
          findings.by[keys.has_external_id ? FINDING_EXTERNAL_ID : FINDING_PERSON].member != 0))
         return EXIT_OK;
-    json_t *values = json_object();
-
-    for (size_t i = 1; i < COUNT_OF(fields); i++) {
-        const size_t place = columns_place(&import->columns, fields[i]);
-
-        if (place != COLUMN_NONE && !import->columns.column[place].for_new)
-            set_text(values, fields[i], columns_cell(row, place));
-    }
-    screening->lines[json_array_size(screening->ops)] = row->line;
-    if (json_array_append_new(screening->ops,
-                              json_pack("{s:o, s:s}", "fields", values, "op", "screen")) != 0)
+    /* A number of its own shows that the row is someone else's.  An address does not. */
+    if (!add_op(import, screening, row, false) ||
+        (keys.has_email && !keys.has_external_id && !keys.has_id &&
+         import->mode != PLAN_MIRROR && !add_op(import, screening, row, true)))
         return state_no_memory(import);
-    return json_array_size(screening->ops) < BATCH_ROWS ? EXIT_OK
-                                                        : send_rows(import, screening);
+    return json_array_size(screening->ops) + 2 <= BATCH_ROWS ? EXIT_OK
+                                                             : send_rows(import, screening);
 }
 
 static enum exit_code find_kept(struct import *import, json_t *kept)
@@ -102,23 +134,39 @@ static enum exit_code find_kept(struct import *import, json_t *kept)
     return status == NOT_FOUND ? exit_code : state_spool_failed(import, status);
 }
 
-enum exit_code gone_rows_find(struct import *import, bool *out_used)
+/* The daemon watches some fields once anybody was erased, transferred or merged. */
+static bool knows_gone(struct slice limits)
+{
+    struct mp_reader watched;
+
+    mp_reader_init(&watched, mp_map_get(limits, "watched"));
+    return mp_read_array(&watched, SIZE_MAX) > 0;
+}
+
+enum exit_code gone_rows_find(struct import *import, bool *out_redirected)
 {
     json_auto_t *ops = json_array();
     json_auto_t *kept = json_pack("{s:{}}", "");
     struct screening screening = { .ops = ops, .kept = kept };
     struct slice limits = SLICE_NONE;
     enum exit_code exit_code;
+    enum status status;
 
     if (import->read_only || import->gone_rows != NULL)
         return EXIT_OK;
     if ((exit_code = session_ask_raw(import->session, "import.limits", &limits)) != EXIT_OK ||
-        mp_map_get(limits, "gone").size == 0)
+        !knows_gone(limits))
         return exit_code;
-    *out_used = true;
     import->gone_rows = json_object();
+    import->gone_namesakes = json_object();
+    if ((status = join_keep_findings(&import->join)) != OK)
+        return state_spool_failed(import, status);
     if ((exit_code = rows_each(import, "checking", screen_row, &screening)) != EXIT_OK ||
         (exit_code = send_rows(import, &screening)) != EXIT_OK)
         return exit_code;
-    return json_object_size(kept) > 1 ? find_kept(import, kept) : EXIT_OK;
+    *out_redirected = json_object_size(kept) > 1;
+    if (*out_redirected)
+        return find_kept(import, kept);
+    status = join_rewind(&import->join);
+    return status == OK ? EXIT_OK : state_spool_failed(import, status);
 }

@@ -9,7 +9,10 @@
 
 #include "client/import/state.h"
 
-/* Screen the rows after a join.  Set *out_used if that has used up the join's findings. */
-enum exit_code gone_rows_find(struct import *import, bool *out_used) MUST_CHECK;
+/* Screen the rows after a join.  Set *out_redirected if they must be joined again. */
+enum exit_code gone_rows_find(struct import *import, bool *out_redirected) MUST_CHECK;
+/* Check whether only its e-mail address sets a row apart from someone who has gone, also by an
+ * erasure on request. */
+bool gone_rows_has_namesake(const struct import *import, uint64_t line);
 
 #endif

@@ -99,6 +99,7 @@ void join_done(struct import_join *join)
     sorter_free(&join->claims);
     sorter_free(&join->findings);
     sorter_free(&join->repeats);
+    sorter_free(&join->taken);
     memset(join, 0, sizeof *join);
 }
 
@@ -174,6 +175,7 @@ enum status join_add_row(struct import_join *join, const struct row_keys *keys, 
 
     if (!text_key_name(keys->name, &name))
         return NO_MEMORY;
+    join->rows++;
     join->counts_rows |= keys->counts_rows;
     if (keys->has_id || keys->number_is_id)
         status = sorter_add_id(join->ids, keys->id, line | ROW_BIT);
@@ -460,6 +462,7 @@ static enum status add_names_of_members(struct pass *pass)
 
     while ((status = existing_next(pass->members, &number, &member)) == OK) {
         pass->join->confirmed += member.claimed;
+        pass->join->claimed += member.claimed;
         if (member.claimed || member.outdated)
             continue;
         pass->any_unclaimed = true;
@@ -572,6 +575,14 @@ uint64_t join_total(const struct import_join *join)
            sorter_count(join->persons) + sorter_count(join->names);
 }
 
+static enum status next_finding(struct import_join *join)
+{
+    const enum status status = sorter_next(join->findings, &join->finding);
+
+    join->has_finding = status == OK;
+    return status == NOT_FOUND ? OK : status;
+}
+
 enum status join_all(struct import_join *join, struct import_members *members,
                      struct progress *progress)
 {
@@ -593,9 +604,20 @@ enum status join_all(struct import_join *join, struct import_members *members,
     sorter_free(&join->claims);
     sorter_free(&join->names);
     join->joined = true;
-    status = sorter_next(join->findings, &join->finding);
-    join->has_finding = status == OK;
-    return status == NOT_FOUND ? OK : status;
+    return next_finding(join);
+}
+
+enum status join_keep_findings(struct import_join *join)
+{
+    return sorter_new(SORTER_MEMORY, &join->taken);
+}
+
+enum status join_rewind(struct import_join *join)
+{
+    sorter_free(&join->findings);
+    join->findings = join->taken;
+    join->taken = NULL;
+    return next_finding(join);
 }
 
 enum status join_take_findings(struct import_join *join, uint64_t line,
@@ -609,7 +631,7 @@ enum status join_take_findings(struct import_join *join, uint64_t line,
     out->line = line;
     for (size_t i = 0; i < FINDING_COUNT; i++)
         out->by[i].first = line;
-    while (join->has_finding && join->finding.high <= line) {
+    while (status == OK && join->has_finding && join->finding.high <= line) {
         const uint64_t value = join->finding.value;
         const size_t finding = (size_t)(value >> FINDING_SHIFT);
 
@@ -624,10 +646,8 @@ enum status join_take_findings(struct import_join *join, uint64_t line,
         out->has[finding] = true;
         out->by[finding].member = join->finding.low;
         out->by[finding].first = value & ((1ull << FINDING_SHIFT) - 1);
-        status = sorter_next(join->findings, &join->finding);
-        join->has_finding = status == OK;
-        if (status != OK)
-            break;
+        if (join->taken == NULL || (status = sorter_add(join->taken, join->finding)) == OK)
+            status = next_finding(join);
     }
-    return status == NOT_FOUND ? OK : status;
+    return status;
 }

@@ -511,6 +511,12 @@ void match_doubt_birth(struct match_verdict *verdict)
         N_("the matching member was born in a different year; is it the same person?"));
 }
 
+void match_doubt_newcomer(struct match_verdict *verdict, uint64_t candidate)
+{
+    ask(verdict, candidate,
+        N_("someone else has this name or e-mail address; is it the same person?"));
+}
+
 enum status match_row(struct import_members *members, const struct row_keys *keys,
                       const struct findings *findings, struct match_verdict *out_verdict)
 {
@@ -537,6 +543,48 @@ enum status match_row(struct import_members *members, const struct row_keys *key
         return OK;
     return findings->has[FINDING_NAME] ? compare_with_earlier(members, keys, findings, verdict)
                                        : find_by_name(members, keys, findings, verdict);
+}
+
+/* --- with the whole file in view ---------------------------------------------------------- */
+
+static enum status take_paired(struct import_members *members, const struct row_keys *keys,
+                               uint64_t number, uint64_t line, struct match_verdict *verdict)
+{
+    struct candidate one;
+    const enum status status = compare_member(members, keys, number, &one);
+
+    if (status != OK)
+        return status;
+    verdict->by_name = one.names == NAMES_SAME;
+    verdict->renamed = !verdict->by_name;
+    verdict->number_differs = one.other_number;
+    verdict->number_agrees = keys->has_external_id && one.has_number && !one.other_number;
+    return take(members, number, line, verdict);
+}
+
+enum status match_paired_row(struct import_members *members, const struct row_keys *keys,
+                             const struct findings *findings, struct pairing pairing,
+                             struct match_verdict *out_verdict)
+{
+    struct match_verdict *verdict = out_verdict;
+
+    memset(verdict, 0, sizeof *verdict);
+    if (pairing.kind == PAIRING_SAME)
+        return take_paired(members, keys, pairing.member, findings->line, verdict);
+    if (pairing.kind == PAIRING_NEW)
+        return OK;
+    if (pairing.kind == PAIRING_SECOND && !keys->confirmed) {
+        ask(verdict, pairing.member,
+            N_("this row resembles a member who has another row; is it the same person?"));
+        return OK;
+    }
+    const enum status status = match_row(members, keys, findings, verdict);
+
+    if (status == OK && verdict->result == MATCH_NONE && pairing.kind == PAIRING_DOUBT &&
+        !keys->confirmed)
+        ask(verdict, pairing.member,
+            N_("the file lacks a member with similar details; is it the same person?"));
+    return status;
 }
 
 /* --- in a mirror -------------------------------------------------------------------------- */

@@ -52,6 +52,25 @@ struct match_verdict {
 enum status match_row(struct import_members *members, const struct row_keys *keys,
                       const struct findings *findings,
                       struct match_verdict *out_verdict) MUST_CHECK;
+
+/* What the rest of the file shows about a row (pairing.h).  Later kinds outrank earlier ones. */
+enum pairing_kind {
+    PAIRING_NONE,
+    PAIRING_NEW,    /* everybody with the row's name or address is someone else */
+    PAIRING_USUAL,  /* one of them may not be */
+    PAIRING_SECOND, /* it may be a second row for the member, who has their own */
+    PAIRING_DOUBT,  /* it may be the member's changed row */
+    PAIRING_SAME    /* it is the member's row */
+};
+
+struct pairing {
+    enum pairing_kind kind;
+    uint64_t member; /* for PAIRING_NEW: the one whom match_row() would ask about, or 0 */
+};
+/* Do the same as match_row(), with that knowledge.  The row must have its traits. */
+enum status match_paired_row(struct import_members *members, const struct row_keys *keys,
+                             const struct findings *findings, struct pairing pairing,
+                             struct match_verdict *out_verdict) MUST_CHECK;
 /* Do the same for a mirror, where the list decides who exists.  A row is rejected only because
  * of another row.  In doubt, it goes to the likely member or adds a new one. */
 enum status match_mirrored_row(struct import_members *members, const struct row_keys *keys,
@@ -59,5 +78,7 @@ enum status match_mirrored_row(struct import_members *members, const struct row_
                                struct match_verdict *out_verdict) MUST_CHECK;
 /* Turn a match into a review, because of compare_born_apart(). */
 void match_doubt_birth(struct match_verdict *verdict);
+/* Do the same for a row that was PAIRING_NEW.  `candidate` may be 0. */
+void match_doubt_newcomer(struct match_verdict *verdict, uint64_t candidate);
 
 #endif

@@ -163,6 +163,31 @@ enum name_likeness names_compare(struct slice a, struct slice b)
     return written > dropped ? written : dropped;
 }
 
+static bool either_starts(struct word a, struct word b)
+{
+    return is_start_of(a, b) || is_start_of(b, a);
+}
+
+bool names_differ_in_ending(struct slice a, struct slice b)
+{
+    struct pairs pairs = { 0 };
+    struct name left;
+    struct name right;
+
+    name_words_read(a, UMLAUTS_DROPPED, &left);
+    name_words_read(b, UMLAUTS_DROPPED, &right);
+    name_words_pair(&left, &right, name_words_equal, &pairs);
+    const size_t equal = pairs.count;
+
+    name_words_pair(&left, &right, either_starts, &pairs);
+    return pairs.count > equal;
+}
+
+bool names_are_apart(struct slice a, struct slice b)
+{
+    return names_compare(a, b) == NAMES_DIFFERENT && !names_differ_in_ending(a, b);
+}
+
 bool names_family_first_in(struct slice country, struct slice name)
 {
     static const char *const countries[] = { "CN", "HK", "HU", "JP", "KH", "KP",

@@ -17,6 +17,11 @@ enum name_likeness {
     NAMES_SAME          /* as person_same_name() decides */
 };
 enum name_likeness names_compare(struct slice a, struct slice b);
+/* Check whether a word of one name continues a word of the other, as with Paul and Pauline.
+ * That may be a correction as well as a relative. */
+bool names_differ_in_ending(struct slice a, struct slice b);
+/* Check whether the names are certainly those of two people. */
+bool names_are_apart(struct slice a, struct slice b);
 /* Check whether a name in Latin letters may begin with the family name, as is usual in this
  * country.  NAMES_RENAMED may then mean two relatives. */
 bool names_family_first_in(struct slice country, struct slice name);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* row_store.h - Set rows aside in a spool, and read them back in any order.
  *
- * repeats.c keeps the rows of people who appear several times here. */
+ * repeats.c keeps the rows of people who appear several times here, and pairing.c the rows that
+ * match nobody. */
 #ifndef CHAPTERCTL_ROW_STORE_H
 #define CHAPTERCTL_ROW_STORE_H
 

@@ -79,6 +79,9 @@ enum status requests_add_review(struct import_requests *requests, uint64_t line,
                                 const uint8_t *member, struct slice reason,
                                 const struct import_columns *columns,
                                 const struct plan *plan) MUST_CHECK;
+/* Write the key "fields" of such a row, and its value. */
+void requests_write_review(struct mp_writer *writer, const struct import_columns *columns,
+                           const struct plan *plan);
 /* Count the requests of one sort, including those that were only prechecked. */
 uint64_t requests_count(const struct import_requests *requests, enum request_sort sort);
 uint64_t requests_total(const struct import_requests *requests);

@@ -34,6 +34,7 @@ const texts = new Map(Object.entries({
     "suspended": _("Changes cannot be saved, because headquarters has suspended this chapter."),
 
     /* A member */
+    "already-member": _("A member already has this name and e-mail address."),
     "conflict": _("Someone else changed this field in the meantime."),
     "erased": _("This person was erased permanently. If they rejoin, add them as a new member."),
     "many-removals": _("An unusually large number of members would be removed in one day, so this needs to be confirmed."),

@@ -61,8 +61,6 @@ static void write_limits(struct node *node, const struct write_usage *usage,
                       room.bytes[TIER_FEDERATION] < room.bytes[TIER_HQ]
                           ? room.bytes[TIER_FEDERATION]
                           : room.bytes[TIER_HQ]);
-    if (transfers || gone_any(node))
-        mp_write_key_bool(writer, "gone", true);
     /* Leave space for the fields that the daemon adds. */
     mp_write_key_uint(writer, "member_bytes", RECORD_SIZE_MAX - 256);
     mp_write_key_uint(writer, "member_fields", RECORD_FIELDS_MAX - 8);

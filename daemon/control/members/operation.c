@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* operation.c - Check one change against the guard on removals, then pass it to the gate. */
+/* operation.c - Check one change against the guards on removals and duplicates, then pass it
+ * to the gate. */
 #include "daemon/control/members/operation.h"
 #include "daemon/gate/membership.h"
 #include "daemon/members/reviews.h"
+#include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/removals.h"
 #include "daemon/trust/standing.h"
 #include "daemon/turn/state.h"
@@ -104,6 +107,44 @@ static enum status adopt_or_write(struct request *request, struct op_context *co
     return OK;
 }
 
+/* Members with different numbers are known to be two people. */
+static bool is_same_person(struct slice fields, const struct slice member[TIERS_ALL])
+{
+    const struct slice number = text_trim(mp_map_text(fields, "external_id"));
+    const struct slice other = text_trim(history_text(member, "external_id"));
+
+    return person_same_name(mp_map_text(fields, "name"), history_text(member, "name")) &&
+           (number.size == 0 || other.size == 0 || slice_equal(number, other));
+}
+
+/* Refuse a new member who has the name and the address of a present one. */
+static enum status check_unique(struct node *node, const struct write_op *op,
+                                struct op_outcome *out)
+{
+    struct slice values[TIERS_ALL];
+    struct member_search search;
+    char id[UUID_TEXT_SIZE];
+
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    if (op->remove || op->again ||
+        (op->has_id && typed_records_get_member(node, op->id, values)))
+        return OK;
+    member_index_search(node, BY_ADDRESS, op->fields, &search);
+    while (member_index_next(&search)) {
+        if (!is_same_person(op->fields, search.values))
+            continue;
+        uuid_format(search.member.id, id);
+        set_cause(out, REFUSED, REFUSAL("already-member", .member = id));
+        (void)snprintf(out->error, sizeof out->error,
+                       "the member %s already has this name and e-mail address. Edit that "
+                       "member. If this is someone else, use chapterctl members add --again",
+                       id);
+        return OK;
+    }
+    return turn_check(node, search.status == NOT_FOUND ? OK : search.status);
+}
+
 enum status operation_apply(struct request *request, struct op_context *context,
                             struct write_op op, const char *who, struct op_outcome *out)
 {
@@ -122,6 +163,9 @@ enum status operation_apply(struct request *request, struct op_context *context,
                      "--confirm if this is intended");
         return OK;
     }
+    if (context->unique &&
+        ((status = check_unique(node, &op, out)) != OK || out->error[0] != '\0'))
+        return status;
     if (request->import != NULL && !context->loaded) {
         context->loaded = true;
         context->no_reviews = reviews_none(node);

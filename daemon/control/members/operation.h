@@ -7,6 +7,7 @@
 #define CHAPTERD_CONTROL_MEMBERS_OPERATION_H
 
 #include "daemon/control/request.h"
+#include "daemon/gate/member_index.h"
 #include "daemon/gate/returns.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/write.h"
@@ -24,9 +25,13 @@ struct op_outcome {
 /* What is looked up once for all changes of a request.  A zeroed struct is empty. */
 struct op_context {
     struct returns_cache cache;
+    bool unique; /* set for each change: do not add a member's name and address again */
     bool loaded;
     bool no_reviews; /* no imported row waits for a review */
 };
+
+/* The keys of the member index that a unique change needs. */
+#define OPERATION_UNIQUE_KEYS MEMBER_KEY(BY_ADDRESS)
 
 /* Apply a change.  A refusal is reported in the outcome.  Any status other than OK means that
  * the turn has failed. */
