@@ -150,6 +150,20 @@ static void test_a_second_resignation_is_no_old_copy(void **)
     LOADS("left", NEXT, "Nantes", "", "");
 }
 
+static void test_an_old_copy_does_not_take_back_a_lapsed_members_resignation(void **)
+{
+    member[STATUS] = "lapsed";
+    LOADS("left", THIS, "Nantes", "", "");
+    LOADS("active", THIS, "Nantes", "", "status:earlier-value");
+    LOADS("lapsed", THIS, "Nantes", "", "status:earlier-value");
+}
+
+static void test_a_cell_that_is_emptied_after_an_edit_waits(void **)
+{
+    edit(CITY, "Brest");
+    LOADS("active", THIS, "", "", "city:emptied");
+}
+
 static void test_consent(void **)
 {
     LOADS("active", THIS, "Nantes", "no", "");
@@ -257,6 +271,9 @@ int main(void)
         cmocka_unit_test_setup(test_a_new_list_gives_only_events_and_fills_gaps, begin),
         cmocka_unit_test_setup(test_a_programs_old_copy_waits, begin),
         cmocka_unit_test_setup(test_a_second_resignation_is_no_old_copy, begin),
+        cmocka_unit_test_setup(test_an_old_copy_does_not_take_back_a_lapsed_members_resignation,
+                               begin),
+        cmocka_unit_test_setup(test_a_cell_that_is_emptied_after_an_edit_waits, begin),
         cmocka_unit_test_setup(test_consent, begin),
         cmocka_unit_test_setup(test_a_list_that_never_said_no_asks_nothing, begin),
         cmocka_unit_test_setup(test_an_export_with_its_time, begin),

@@ -20,6 +20,18 @@ bool cells_are_judged(const struct import *import)
     return import->mode != PLAN_MIRROR;
 }
 
+/* Return the list that a file of rejects comes from.  It has two more columns in front. */
+static uint32_t rejects_origin(const struct import *import)
+{
+    const struct csv_row *header = csv_reader_header(import->reader);
+    struct csv_row original = { .count = header->count - 2 };
+    char list[SHEET_KIND_SIZE];
+
+    memcpy(original.cells, header->cells + 2, original.count * sizeof *original.cells);
+    known_lists_kind(&original, COLUMN_NONE, list);
+    return base_key(slice_of_text(list));
+}
+
 void cells_begin(struct import *import)
 {
     const struct import_settings *settings = import->settings;
@@ -38,6 +50,8 @@ void cells_begin(struct import *import)
     /* Before a source's first run, the same list may have been imported by hand. */
     if (cells->former_list[0] != '\0' && (!is_source || settings->earlier.header[0] == '\0'))
         row->former_list = base_key(slice_of_text(cells->former_list));
+    if (import->columns.reason != COLUMN_NONE)
+        row->former_list = rejects_origin(import);
     if (!settings->undated)
         cells->saved_s = (uint32_t)MIN(import->input.state.st_mtime, time(NULL));
     row->salt = randombytes_random();
@@ -156,8 +170,12 @@ static void read_row(struct import *import, const struct csv_row *row, bool know
         /* The plan also shows a status that only follows from the end date. */
         field->changes = change != NULL && !slice_equal(field->value, field->stored) &&
                          (at != THREE_WAY_STATUS || field->value.size > 0);
+        field->is_shown =
+            field->changes && cells->row.is_linked && at >= THREE_WAY_OTHERS &&
+            slice_equal(field->value, layers_get(&import->before, column->name).shown);
+        /* A cell that another rule holds back may apply later, without having changed. */
         field->unnoted = known && change == NULL && !slice_equal(field->value, field->stored) &&
-                         (import->mode != PLAN_UPDATE ||
+                         (import->mode != PLAN_UPDATE || import->plan.repeats[i] ||
                           (column->classes != NULL && import->plan.unknown_class));
     }
     if (!known)
@@ -193,6 +211,7 @@ static void read_note(struct import *import, const struct csv_row *row,
 
     cells->row.number = row->line;
     cells->row.recovered = member->recovered;
+    cells->row.is_linked = member->layered;
     cells->row.exports_since_ms = cells->exports_since_ms;
     if (read_s <= 0)
         return;
