@@ -2,6 +2,7 @@
 /* cell_answers.c - Compare the cells with those that the user saw, and write their edit. */
 #include "daemon/members/cell_answers.h"
 #include "daemon/gate/base_notes.h"
+#include "daemon/gate/membership.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -98,6 +99,23 @@ enum status cell_answers_choose(struct node *node, const struct review *review,
         (void)fields_refuse(out_result, REFUSAL("no-member"), REFUSED, SLICE_NONE,
                             "that member is gone; reject the row");
     return out->edit.status;
+}
+
+static bool goes_on_waiting(const struct cell_answers *answers, const char *field)
+{
+    for (size_t i = 0; i < answers->waiting.count; i++)
+        if (slice_is_text(answers->waiting.cells[i].field, field))
+            return !answers->chosen[i];
+    return false;
+}
+
+unsigned cell_answers_warnings(const struct cell_answers *answers, unsigned warnings)
+{
+    if (goes_on_waiting(answers, "status"))
+        warnings &= ~(1u << WARNING_STATUS_KEPT);
+    if (goes_on_waiting(answers, "expires"))
+        warnings &= ~(1u << WARNING_OVERDUE);
+    return warnings;
 }
 
 /* --- finishing ---------------------------------------------------------------------------- */

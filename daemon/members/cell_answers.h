@@ -21,6 +21,8 @@ void cell_answers_done(struct cell_answers *answers);
 enum status cell_answers_choose(struct node *node, const struct review *review,
                                 const struct review_answer *answer, struct cell_answers *out,
                                 struct write_result *out_result) MUST_CHECK;
+/* Leave out the edit's warnings about a status or an end date that still waits. */
+unsigned cell_answers_warnings(const struct cell_answers *answers, unsigned warnings);
 /* Take those cells off the queue.  `import` has applied the edit, or is 0. */
 enum status cell_answers_finish(struct node *node, const struct cell_answers *answers,
                                 uint64_t import) MUST_CHECK;

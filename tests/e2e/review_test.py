@@ -114,6 +114,21 @@ def test_a_name_alone_is_said():
               result)
 
 
+def test_two_chapters_add_the_same_row():
+    with Federation() as f:
+        added = set()
+        for node in f.hq, f.join("fr"):
+            take(f, node, MEMBERS)
+            take(f, node, LATER, REJECTS, "later.csv")
+            row = waiting(node)["Léa Roy"]
+            check((row["group"], row["file"], row["row"]) == ("similar", "later.csv", 3), row)
+            check(node.ctl("import", "review", row["id"], "accept", check=False)[0] == FAILED,
+                  "accept does not say who the person is")
+            added.add(node.json("import", "review", row["id"], "new")["member"])
+            f.agree()
+        check(len(added) == 2, added)
+
+
 def test_whoever_is_erased_waits_nowhere():
     with Federation() as f:
         take(f, f.hq, MEMBERS)
@@ -130,4 +145,4 @@ def test_whoever_is_erased_waits_nowhere():
 if __name__ == "__main__":
     main(test_same_new_and_skip, test_a_name_alone_is_said, test_what_was_skipped_is_not_asked_again,
          test_a_row_that_was_mended_waits_no_longer, test_two_new_people_with_one_mailbox,
-         test_whoever_is_erased_waits_nowhere)
+         test_two_chapters_add_the_same_row, test_whoever_is_erased_waits_nowhere)

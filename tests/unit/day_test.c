@@ -122,6 +122,7 @@ static void a_tally_of_all_countries_is_one_record(void **state)
     }
     record->waiting = 7;
     record->open_question = true;
+    record->in_review = 3;
     record->private_dates = true;
     record->has_past_grace = true;
     record->past_grace = 5;
@@ -133,6 +134,7 @@ static void a_tally_of_all_countries_is_one_record(void **state)
     assert_memory_equal(&read.figures, &record->figures, sizeof read.figures);
     assert_int_equal(read.waiting, 7);
     assert_true(read.open_question);
+    assert_int_equal(read.in_review, 3);
     assert_true(read.private_dates);
     assert_true(read.has_past_grace);
     assert_int_equal(read.past_grace, 5);

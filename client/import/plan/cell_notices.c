@@ -3,6 +3,7 @@
 #include "client/import/plan/cell_notices.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -102,11 +103,27 @@ static bool has_waited(const struct import_cells *cells, uint64_t line)
     return false;
 }
 
+/* Count the row if the answer to CHANGES_WAIT would apply a cell, and show both values. */
+static void count_offered(struct import_cells *cells, const struct import_member *member)
+{
+    for (size_t i = 0; i < cells->row.count; i++) {
+        const struct three_way_field *field = &cells->row.fields[i];
+
+        if (field->verdict != CELL_WAITS || field->reason == WAIT_SUBSCRIBES)
+            continue;
+        if (cells->offered++ < QUESTION_SAMPLES_MAX)
+            (void)snprintf(cells->samples[cells->offered - 1], sizeof *cells->samples,
+                           "%.*s, %.*s: \"%.*s\" -> \"%.*s\"",
+                           READING_TEXT(existing_name(member)), READING_TEXT(field->name),
+                           READING_TEXT(field->stored), READING_TEXT(field->value));
+        return;
+    }
+}
+
 static enum status count_waiting(struct import *import, uint64_t line,
                                  const struct import_member *member)
 {
     struct import_cells *cells = &import->cells;
-    bool is_offered = false; /* the answer to CHANGES_WAIT would apply a cell */
 
     if (!three_way_waits(&cells->row) || (import->replans > 0 && has_waited(cells, line)))
         return OK;
@@ -118,12 +135,7 @@ static enum status count_waiting(struct import *import, uint64_t line,
     cells->waiting_lines = lines;
     lines[cells->waiting_count++] = line;
     import->counts.waiting++;
-    for (size_t i = 0; i < cells->row.count; i++)
-        is_offered |= cells->row.fields[i].verdict == CELL_WAITS &&
-                      cells->row.fields[i].reason != WAIT_SUBSCRIBES;
-    if (is_offered && cells->offered++ < QUESTION_SAMPLES_MAX)
-        (void)slice_copy_text(existing_name(member), cells->samples[cells->offered - 1],
-                              sizeof *cells->samples);
+    count_offered(cells, member);
     return OK;
 }
 
