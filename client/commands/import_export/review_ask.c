@@ -63,8 +63,7 @@ static enum exit_code give(struct session *session, struct dialog *dialog, const
         return EXIT_OK;
     dialog->answers.word = word;
     const enum exit_code code =
-        review_answer(session, &dialog->answers, json_text(review, "id"), field,
-                      json_object_get(review, "cells"), &result);
+        review_answer(session, &dialog->answers, review, field, &result);
 
     written_report(session_options(session), result, NULL);
     return code == EXIT_FAILED ? EXIT_OK : code;

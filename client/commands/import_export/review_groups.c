@@ -88,30 +88,51 @@ enum exit_code review_groups_load(struct session *session, size_t max, json_t **
 
 /* --- answers ------------------------------------------------------------------------------ */
 
-enum exit_code review_answer(struct session *session, struct review_answers *answers,
-                             const char *id, const char *field, json_t *cells,
-                             json_t **out_result)
+static enum exit_code send_answer(struct session *session, const struct review_answers *answers,
+                                  const json_t *review, const char *field)
 {
-    json_auto_t *args =
-        json_pack("{s:s, s:s, s:O*}", "answer", answers->word, "id", id, "cells", cells);
+    json_auto_t *args = json_pack("{s:s, s:s, s:O*}", "answer", answers->word, "id",
+                                  json_text(review, "id"), "cells",
+                                  json_object_get(review, "cells"));
 
     if (field != NULL) /* an empty name is refused, while none would stand for all cells */
         json_set_text(args, "field", "");
     json_set_text(args, "field", field);
     if (answers->import != 0)
         json_set_count(args, "import", (uint64_t)answers->import);
-    const enum exit_code code = session_request(session, "review.answer", args, out_result);
+    return session_send(session, "review.answer", args);
+}
 
-    if (code == EXIT_OK && json_count(*out_result, "import") != 0)
-        answers->import = json_count(*out_result, "import");
+static enum exit_code receive_answer(struct session *session, struct review_answers *answers,
+                                     json_t **out_result)
+{
+    const enum exit_code code = session_receive(session, out_result);
+
     answers->given += code == EXIT_OK;
     answers->refused += code == EXIT_FAILED;
     return code;
 }
 
+enum exit_code review_answer(struct session *session, struct review_answers *answers,
+                             const json_t *review, const char *field, json_t **out_result)
+{
+    enum exit_code code = send_answer(session, answers, review, field);
+
+    if (code != EXIT_OK || (code = receive_answer(session, answers, out_result)) != EXIT_OK)
+        return code;
+    const json_int_t import = json_count(*out_result, "import");
+
+    if (import != 0 && import != json_count(review, "import"))
+        answers->import = import;
+    return EXIT_OK;
+}
+
 struct series {
+    struct session *session;
     struct review_answers *answers;
-    json_t *taken; /* members already matched; a second row for one stays in review */
+    json_t *taken;    /* members already matched; a second row for one stays in review */
+    json_int_t alive; /* the import that has taken the last answer about one of its rows */
+    size_t pending;
 };
 
 static bool is_selected(const struct review_answers *answers, const json_t *review)
@@ -162,15 +183,50 @@ static bool takes_member_twice(const struct series *series, const json_t *review
     return false;
 }
 
-static enum exit_code answer_one(struct session *session, json_t *review, void *context)
+static enum exit_code report(const struct series *series, enum exit_code code,
+                             const json_t *result)
 {
-    const struct options *options = session_options(session);
-    const struct series *series = context;
+    const struct options *options = session_options(series->session);
+
+    if (json_object_get(result, "status_change") != NULL && options->form != OUTPUT_JSON &&
+        !options->quiet)
+        print_line("%s %s",
+                   strcmp(series->answers->word, "new") == 0 ? _("added") : _("changed"),
+                   json_text(result, "member"));
+    written_report(options, result, json_text(result, "member"));
+    return code == EXIT_FAILED ? EXIT_OK : code;
+}
+
+/* Receive replies until at most `left` are pending. */
+static enum exit_code receive_until(struct series *series, size_t left)
+{
+    enum exit_code code = EXIT_OK;
+
+    for (; series->pending > left && code == EXIT_OK; series->pending--) {
+        json_auto_t *result = NULL;
+
+        code = receive_answer(series->session, series->answers, &result);
+        code = report(series, code, result);
+    }
+    return code;
+}
+
+/* The later answers need the number of an import that the daemon begins. */
+static bool may_begin_import(const struct series *series, const json_t *review)
+{
+    const struct review_answers *answers = series->answers;
+
+    if (strcmp(answers->word, "reject") == 0 || strcmp(answers->word, "skip") == 0)
+        return false;
+    return answers->import == 0 &&
+           (series->alive == 0 || series->alive != json_count(review, "import"));
+}
+
+static enum exit_code answer_one(struct series *series, const json_t *review)
+{
     struct review_answers *answers = series->answers;
     json_auto_t *result = NULL;
 
-    if (!is_selected(answers, review))
-        return EXIT_OK;
     answers->selected++;
     if (!fits(answers, review))
         return EXIT_OK;
@@ -179,20 +235,33 @@ static enum exit_code answer_one(struct session *session, json_t *review, void *
         answers->refused++;
         return EXIT_OK;
     }
-    const enum exit_code code = review_answer(session, answers, json_text(review, "id"), NULL,
-                                              json_object_get(review, "cells"), &result);
+    const bool waits = may_begin_import(series, review);
+    enum exit_code code = receive_until(series, waits ? 0 : SESSION_WINDOW - 1);
 
-    if (json_object_get(result, "status_change") != NULL && options->form != OUTPUT_JSON &&
-        !options->quiet)
-        print_line("%s %s", strcmp(answers->word, "new") == 0 ? _("added") : _("changed"),
-                   json_text(result, "member"));
-    written_report(options, result, json_text(result, "member"));
-    return code == EXIT_FAILED ? EXIT_OK : code;
+    if (code != EXIT_OK)
+        return code;
+    if (!waits) {
+        series->pending++;
+        return send_answer(series->session, answers, review, NULL);
+    }
+    code = review_answer(series->session, answers, review, NULL, &result);
+    series->alive = json_count(result, "import");
+    return report(series, code, result);
 }
 
 enum exit_code review_answer_selection(struct session *session, struct review_answers *answers)
 {
+    json_auto_t *args = json_object();
     json_auto_t *taken = json_object();
+    CLEANUP(pages_done) struct pages pages = pages_of(session, "review.list", args);
+    struct series series = { .session = session, .answers = answers, .taken = taken };
 
-    return review_each(session, answer_one, &(struct series){ answers, taken });
+    while (pages_next(&pages)) {
+        JSON_FOR_EACH (review, json_object_get(pages.reply, "reviews"))
+            if (pages.code == EXIT_OK && is_selected(answers, review))
+                pages.code = answer_one(&series, review);
+        if (pages.code == EXIT_OK)
+            pages.code = receive_until(&series, 0);
+    }
+    return pages.code;
 }

@@ -5,6 +5,8 @@
 #ifndef CHAPTERCTL_REVIEW_GROUPS_H
 #define CHAPTERCTL_REVIEW_GROUPS_H
 
+#include <stddef.h>
+
 #include "client/session/session.h"
 
 /* Any result other than EXIT_OK stops the listing. */
@@ -28,11 +30,10 @@ struct review_answers {
     json_int_t edited; /* the refused rows whose member was edited while they waited */
 };
 
-/* Send one answer.  `cells` are those that the user saw.  It and `field` may be NULL.  The
- * caller frees the result. */
+/* Answer the row as the user saw it, or with `field` one of its cells.  The caller frees the
+ * result. */
 enum exit_code review_answer(struct session *session, struct review_answers *answers,
-                             const char *id, const char *field, json_t *cells,
-                             json_t **out_result);
+                             const json_t *review, const char *field, json_t **out_result);
 /* Give the answer to each selected row that it fits.  A refused row is reported, and waits. */
 enum exit_code review_answer_selection(struct session *session, struct review_answers *answers);
 
