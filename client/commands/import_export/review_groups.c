@@ -91,9 +91,9 @@ enum exit_code review_groups_load(struct session *session, size_t max, json_t **
 static enum exit_code send_answer(struct session *session, const struct review_answers *answers,
                                   const json_t *review, const char *field)
 {
-    json_auto_t *args = json_pack("{s:s, s:s, s:O*}", "answer", answers->word, "id",
-                                  json_text(review, "id"), "cells",
-                                  json_object_get(review, "cells"));
+    json_auto_t *args =
+        json_pack("{s:s, s:s, s:O*}", "answer", answers->word, "id", json_text(review, "id"),
+                  "cells", json_object_get(review, "cells"));
 
     if (field != NULL) /* an empty name is refused, while none would stand for all cells */
         json_set_text(args, "field", "");
