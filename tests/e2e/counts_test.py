@@ -75,14 +75,14 @@ def check_groups(f):
     hq, chess = f.hq, f.nodes["chess"]
     equal(totals(hq), [11, 0, 0, 4, 8])
     equal(dupes(hq), {"ann@example.org": ["be", "chess", "fr"], "bob@example.org": ["chess", "fr"]})
-    check("groups" not in hq.ctl("--csv", "counts")[1], "the CSV is unchanged without groups")
+    equal(hq.ctl("--csv", "counts")[1].split()[-3:], ["groups,0", "linked,0", "members,11"])
 
     hq.ctl("chapters", "edit", "chess", "--type", "group")
     equal(totals(hq), [9, 2, 0, 3, 8])
     equal(dupes(hq), {"ann@example.org": ["be", "fr"]})
     equal(pairs(hq.ask("counts", by="status")["rows"]), [("active", 9)])
     equal(totals(hq, "--at", ESTIMATED), [9, 2, 0, 3, None])
-    equal(hq.ctl("--csv", "counts")[1].split()[-1], "groups,2")
+    equal(hq.ctl("--csv", "counts")[1].split()[-3:], ["groups,2", "linked,0", "members,9"])
     says(hq, ["counts", "--by", "chapter"], "not included: 2 memberships in 1 interest group",
          "Interest groups (not in the total): CHAPTER", "of 2 chapters")
     f.agree()
@@ -117,8 +117,9 @@ def check_regions(f):
     equal({line["key"]: line["memberships"][-2:] for line in trend["series"]},
           {key: [count, count] for key, count in expected})
     table = list(csv.reader(hq.ctl("--csv", "counts", "--trend", "--by", "region")[1].splitlines()))
-    equal([table[0][3:], table[-1]], [["'" + EAST, "West", "(no region)", "interest_groups"],
-                                      [JULY, "tallies", "9", "2", "3", "4", "2"]])
+    equal([table[0][3:], table[-1]], [["'" + EAST, "West", "(no region)", "interest_groups",
+                                       "linked", "members"],
+                                      [JULY, "tallies", "9", "2", "3", "4", "2", "0", "9"]])
     says(hq, ["counts", "--trend", "--by", "region"], "(no region) 4",
          "not included: 2 memberships in interest groups")
 

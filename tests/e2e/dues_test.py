@@ -174,7 +174,7 @@ def test_changing_rates():
             has(fr.ctl(*words)[1], "HQ changed the rates on 2031-06-26", "1250.00 per individual")
         has(fr.ctl("dues", VOTE)[1], "HQ is owed 250000000.00 IDR")
         equal(fr.ctl("days", "list")[1].splitlines()[1].split()[-1], VOTE)
-        equal(fr.ctl("--csv", "days", "list")[1].splitlines()[1], VOTE + ",election,closed,10,")
+        equal(fr.ctl("--csv", "days", "list")[1].splitlines()[1], VOTE + ",election,closed,10,,10")
 
         f.pass_to(JULY)
         f.signed(JULY)

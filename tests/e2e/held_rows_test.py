@@ -128,6 +128,8 @@ def test_a_known_workbook_goes_on_past_marked_rows():
         code, result = run(book(*marked, person(4)))
         equal((code, codes(result)), (REJECTS, ["hidden-rows", "struck-rows", "year-as-date"]))
         equal(stored(f.hq, "status"), dict.fromkeys(("Ann", "Bob", "Cid", "Eve"), "active"))
+        renamed = row("<r><rPr><strike/></rPr><t>Ann</t></r><r><t> Abel</t></r>")
+        equal(run(book(renamed, person(1), person(2), person(4)))[0], FAILED)  # Ann is not absent
         path = book(person(0, STRUCK), person(1), person(2), person(4))
         equal(run(path, "--answer=struck_rows = left")[0], 0)
         equal((run(path)[0], stored(f.hq, "status")["Ann"]), (0, "left"))

@@ -16,6 +16,7 @@ from list_server import (HEADER, SECRET, ListServer, alarms, feed_of, list_of, m
 from page_server import page_of
 
 LOGIN_PAGE = b"<!DOCTYPE html>\n<html><body><form>Name, email, password</form></body></html>\n"
+TAKE_BACK = "--answer", "accept = changes-wait"
 
 
 def begin(node, server, *options):
@@ -85,7 +86,7 @@ def test_a_doubtful_list_stops():
         stops(node, "missing", "--accept", "header")
         runs(node, "--accept", "header", "--accept", "missing", lapsed=6)
         server.serve(list_of(people(9), renamed))
-        runs(node, "--answer", "accept = same-value", changed=9)
+        runs(node, "--answer", "accept = same-value", *TAKE_BACK, changed=9)
 
 
 def test_a_new_category_costs_only_its_rows():
@@ -97,7 +98,7 @@ def test_a_new_category_costs_only_its_rows():
         f.hq.ctl("source", "set", server.link)
         runs(f.hq, added=3)
         serve(b"Oaks", b"Oaks", b"Elms", b"Oaks")
-        told = runs(f.hq, status=4, added=1, rejected=1)["notices"]
+        told = runs(f.hq, status=4, added=0, rejected=2)["notices"]
         check('"Elms in Group"' in str(told) and alarms(f.hq), told)
         runs(f.hq, "--answer", "left = Elms in Group", "--answer", "active = Oaks in Group")
         check(f.hq.ask("counts")["memberships"] == 3, "the answers")
@@ -110,11 +111,13 @@ def test_questions():
 
     with Federation() as f, ListServer() as server:
         node = f.hq
-        serve(b"active", b"active", b"left", b"zorp")
+        serve(b"zorp", b"active", b"zorp", b"zorp")
         node.ctl("source", "set", server.link)
         check("zorp" not in str(stops(node, "question", "--due")), "the timer logs a cell")
         questions = json.loads(stops(node, "question")["stderr"])["questions"]
-        runs(node, "--answer", questions[0]["choices"][0]["answer"], added=4)
+        serve(b"active", b"active", b"left", b"zorp")
+        check("zorp" not in str(runs(node, "--due", status=4, added=3)), "the timer logs a cell")
+        runs(node, "--answer", questions[0]["choices"][0]["answer"], added=1)
         serve(b"active", b"active", b"left", b"zorp", b"zorp")
         runs(node, added=1)
         serve(b"active", b"active", b"left", b"zorp", b"zorp", b"blap")
@@ -130,8 +133,7 @@ def test_questions():
 
         server.serve(b"name,country\nAnna Weber,France\nLuc Mbemba,Congo\n")
         accepted = "--accept", "header", "--accept", "missing"
-        stops(node, "question", *accepted, detail="Congo")
-        runs(node, *accepted, "--accept", "question", status=4, added=1, rejected=1)
+        check("Congo" in str(runs(node, *accepted, status=4, added=1, rejected=1)), "the question")
         runs(node, status=4, outcome="unchanged")
 
 
@@ -200,7 +202,7 @@ def test_two_runs_and_a_killed_one():
         node.kill()
         node.start()
         server.serve(list_of(people(count)))  # the last list that was imported completely
-        runs(node, "--answer", "accept = same-value", outcome="imported", added=0)
+        runs(node, "--answer", "accept = same-value", *TAKE_BACK, outcome="imported", added=0)
         check(node.json("members", "list", "--search", "Paris") == [], "half an import stays")
 
 

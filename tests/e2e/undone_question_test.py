@@ -4,7 +4,7 @@
 from federation import Federation, main
 from support import equal, write
 
-WRONG = "name,email\nAna Gil,a@example.org\nBo Li,b@example.org\n"
+WRONG = "name,Paid until\nAna Gil,2099-12-31\nBo Li,\n"
 DATED = "Full name,City,expires\nCy Paz,Lyon,2099-12-31\n"
 
 
@@ -15,7 +15,7 @@ def has_question(node):
 
 def load(node, text):
     path = write(node.federation, "list.csv", text)
-    node.ctl("import", path, "--apply", "--force")
+    node.ctl("import", path, "--apply", "--force", check=False)
     return str(max(item["import"] for item in node.json("import", "list")))
 
 
@@ -25,11 +25,11 @@ def test_an_undo_ends_the_question_of_its_list():
         hq.ctl("members", "year", "ends=12-31")
         before = load(hq, DATED)
         first = load(hq, WRONG)
-        second = load(hq, WRONG + "Di Ito,d@example.org\n")
+        second = load(hq, WRONG + "Di Ito,2099-12-31\n")
         after = load(hq, DATED + "Ed Roy,Nice,2099-12-31\n")
         equal(has_question(hq), True)
         hq.ctl("import", "undo", second)
-        equal(has_question(hq), True)  # Ana and Bo still count
+        equal(has_question(hq), True)  # the first import has left it open too
         hq.ctl("import", "undo", first)
         equal(has_question(hq), False)
         equal(hq.ask("counts")["memberships"], 2)

@@ -149,7 +149,7 @@ def test_parts_and_cells():
             row("name", "phone", "Member number", "Fee", "Locker", "expires"),
             row("Nora Petit", cell(639980001, FRENCH), cell(7, PREFIXED), cell(1200, AMOUNT),
                 cell(639980002, FRENCH), cell(54758, MONTH)),
-            row("Luc Roy", 12345678901234567, cell(8, PREFIXED)))))
+            row("Luc Roy", 12345678901234567, cell(8, PREFIXED), None, None, "never"))))
         f.has("Nora Petit", phone="06 39 98 00 01", external_id="FR-0007", Fee="1200",
               Locker="06 39 98 00 02", expires="2049-12-31")
         f.has("Luc Roy", phone=None)
@@ -295,7 +295,8 @@ def test_hidden_and_struck_out():
         check("struck-by-rule" in f.asks(xlsx(sheet(*people[:2], after=RULE))), "a rule")
         f.imports(xlsx(sheet(row("name", "status"), row("Ola Dahl", "active"), after=RULE)))
         asked = f.asks(xlsx(sheet(
-            *people[:2], row("<r><rPr><strike/></rPr><t>Ola Dahl</t></r><r><t> (moved)</t></r>"))))
+            *people[:2], row("<r><rPr><strike/></rPr><t>Ola Dahl</t></r><r><t> (moved)</t></r>"))),
+            "--absent", "lapse")
         check(asked == {"struck-names": ["(moved)"]}, asked)
         check("struck-values" in f.asks(xlsx(sheet(
             row("name", "status"), row("Ola Dahl", cell("active", STRUCK))))), "a status")
@@ -321,7 +322,7 @@ def test_a_fifth_rule_strikes_out():
         page.enter()
         check("struck-by-rule" in f.asks(parts(*"abc", "line")), "the fourth rule")
         check("struck-by-rule" not in f.imports(parts(*"abcde")), "harmless rules")
-        check("struck-by-rule" in f.imports(parts(*"abcd", "line")), "a script goes on")
+        check("struck-by-rule" in f.asks(parts(*"abcd", "line")), "the fifth rule")
         with open(os.path.join(f.dir, "list.xlsx"), "rb") as file:
             _, stop = page.send_list(file.read())
         check([x["code"] for x in stop["questions"]] == ["struck-by-rule"], "a person is asked")

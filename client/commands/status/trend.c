@@ -222,11 +222,10 @@ static enum exit_code print_series(const struct options *options, struct line li
 }
 
 /* Print a row for each point and a column for each series.  They count memberships, so
- * linked members are in them.  Optional columns come last. */
+ * linked members are in them.  The members come last. */
 static void print_csv(const struct line *all, const json_t *series)
 {
     const bool groups = has_any(all, "groups");
-    const bool linked = has_any(all, "linked");
 
     fputs("date,source,memberships", stdout);
     JSON_FOR_EACH (one, series) {
@@ -235,8 +234,7 @@ static void print_csv(const struct line *all, const json_t *series)
     }
     if (groups)
         fputs(",interest_groups", stdout);
-    if (linked)
-        fputs(",linked,members", stdout);
+    fputs(",linked,members", stdout);
     for (size_t point = 0; point <= all->last; point++) {
         struct line line = *all;
 
@@ -250,8 +248,7 @@ static void print_csv(const struct line *all, const json_t *series)
         }
         if (groups)
             printf(",%.0f", figure_at(all, point, "groups"));
-        if (linked)
-            printf(",%.0f,%.0f", figure_at(all, point, "linked"), value_at(all, point));
+        printf(",%.0f,%.0f", figure_at(all, point, "linked"), value_at(all, point));
     }
     fputc('\n', stdout);
 }
