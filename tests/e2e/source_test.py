@@ -116,6 +116,7 @@ def test_questions():
         check("zorp" not in str(stops(node, "question", "--due")), "the timer logs a cell")
         questions = json.loads(stops(node, "question")["stderr"])["questions"]
         serve(b"active", b"active", b"left", b"zorp")
+        node.ctl("source", "set", server.link)  # which makes it due
         check("zorp" not in str(runs(node, "--due", status=4, added=3)), "the timer logs a cell")
         runs(node, "--answer", questions[0]["choices"][0]["answer"], added=1)
         serve(b"active", b"active", b"left", b"zorp", b"zorp")
