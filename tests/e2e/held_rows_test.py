@@ -44,7 +44,7 @@ def stored(node, field):
 
 def test_a_question_holds_only_its_rows():
     def holds(text, code, added, held):
-        result = give(f.hq, text)
+        result = give(f.hq, text, "--answer", "paid_until = none")
         equal((codes(result), result["added"], result["rejected"]), ([code], added, held))
 
     with Federation() as f:
@@ -82,7 +82,10 @@ def test_a_held_member_is_not_absent_and_can_unsubscribe():
             equal((result["lapsed"], result["removed"], result["absent"]), (0, 0, 0))
             equal(list(stored(f.hq, "status").values()), ["active"] * 6)
             equal((stored(f.hq, "mail")["Bob"], stored(f.hq, "notes")["Bob"] or ""), ("no", ""))
-            # It does so even if no other row can be imported.
+            bare = text.replace("Bob Ito,bob@example.org,died in May", "Bob Ito (died),,")
+            give(f.hq, bare, "--apply", *options, exits=FAILED if "mirror" in options else REJECTS)
+            equal(stored(f.hq, "status")["Bob"], "active")
+            # An unsubscription applies even if no other row can be imported.
             give(f.hq, listed(header, "died in May,no", count=1), "--apply")
             equal(stored(f.hq, "mail")["Ann"], "no")
 

@@ -37,14 +37,26 @@ static bool is_newcomer(const struct import *import, const struct import_member 
             plan_status_after(&import->plan, &import->columns) == MEMBER_ACTIVE);
 }
 
+/* A remark beside the name hides the member, unless the row has another key. */
+static bool may_hide_member(const struct import *import)
+{
+    const struct survey *survey = values_reading(import->row_values)->survey;
+
+    return columns_cell(import->file_row, survey->email).size == 0 &&
+           columns_cell(import->file_row, survey_find(survey, HOLDS_EXTERNAL_ID)).size == 0;
+}
+
 void hold_check(struct import *import, const struct import_member *member)
 {
+    const bool in_doubt = values_row_status(import->row_values)->in_doubt;
+
     if (import->plan.action == PLAN_REJECT)
         return;
+    import->unknown_rejects += in_doubt && member == NULL && may_hide_member(import);
     if (is_in_doubtful_place(import) ||
         (import->questions.holds_newcomers && is_newcomer(import, member)))
         hold_row(import);
-    else if (values_row_status(import->row_values)->in_doubt)
+    else if (in_doubt)
         hold(&import->plan,
              N_("a cell is unclear. Answer the question about it, or correct the row"));
 }
