@@ -265,26 +265,30 @@ enum status waiting_follow(struct node *node, const struct write_op *op,
                : OK;
 }
 
-/* If both records have a cell of one list and field, that of `keep` stays. */
+enum status waiting_join(struct store_txn *txn, const struct waiting *added)
+{
+    CLEANUP(waiting_done) struct waiting known = {};
+    struct review review;
+    enum status status = review_rows_get(txn, added->review.id, &review);
+
+    if (status == NOT_FOUND)
+        return waiting_store(txn, added);
+    if (status != OK || (status = waiting_read(&review, &known)) != OK)
+        return status;
+    for (size_t i = 0; i < added->count; i++)
+        waiting_add(&known, &added->cells[i]);
+    return waiting_store(txn, &known);
+}
+
 static enum status move(struct store_txn *txn, const uint8_t keep[ID_SIZE],
                         const struct review *review)
 {
     CLEANUP(waiting_done) struct waiting moved = {};
-    CLEANUP(waiting_done) struct waiting kept = {};
-    struct review own;
-    enum status status = waiting_read(review, &moved);
+    const enum status status = waiting_read(review, &moved);
 
-    if (status != OK)
-        return status;
     memcpy(moved.review.member, keep, ID_SIZE);
     waiting_id(keep, waiting_list(review), moved.review.id);
-    if ((status = review_rows_get(txn, moved.review.id, &own)) == NOT_FOUND)
-        return waiting_store(txn, &moved);
-    if (status != OK || (status = waiting_read(&own, &kept)) != OK)
-        return status;
-    for (size_t i = 0; i < moved.count; i++)
-        waiting_add(&kept, &moved.cells[i]);
-    return waiting_store(txn, &kept);
+    return status == OK ? waiting_join(txn, &moved) : status;
 }
 
 enum status waiting_move(struct store_txn *txn, const uint8_t keep[ID_SIZE],

@@ -38,6 +38,8 @@ void waiting_done(struct waiting *waiting);
 void waiting_write_fields(const struct waiting *waiting, struct mp_writer *writer);
 /* Store the review, or delete it if it has no cells. */
 enum status waiting_store(struct store_txn *txn, const struct waiting *waiting) MUST_CHECK;
+/* Store the review, or add its cells to a stored one.  A stored cell of the same field stays. */
+enum status waiting_join(struct store_txn *txn, const struct waiting *added) MUST_CHECK;
 /* Return NULL if no cell of that field waits. */
 struct waiting_cell *waiting_find(struct waiting *waiting, struct slice field);
 /* Insert a cell, unless its field has one. */

@@ -475,6 +475,7 @@ def test_a_rebuilt_chapter():
             result = c.sheet("--mode", "fill", exits=4)
             equal([result["added"], result["rejected"]], [0, 3])
         c.node.ctl("import", "review", "all", "same")
+        equal(waiting(c.node), [{"status": "active"}])
         equal(c.sheet("--mode", "fill")["same"], 12)
         equal(sum(x["status"] == "active" and "phone" in x for x in c.members()), 10)
         c.has(status="left", external_id="1001")

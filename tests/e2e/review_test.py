@@ -7,7 +7,6 @@ import os
 from federation import Federation, check, main
 
 OK, FAILED, USAGE, UNREACHABLE, REJECTS = range(5)
-MEMBERS = "name,email,city\nNora Petit,nora@x.example,Lyon\nLuc Roy,luc@x.example,Paris\n"
 LATER = "name,email,city\nNora Petit,nora@work.example,Lyon\nLéa Roy,luc@x.example,Paris\n"
 
 
@@ -18,6 +17,11 @@ def take(f, node, text, code=OK, name="m.csv"):
     got, out, err = node.ctl("--json", "import", path, "--apply", check=False)
     check(got == code, "exit %d: %s%s" % (got, out, err))
     return json.loads(out)
+
+
+def enter(node):
+    node.add(name="Nora Petit", email="nora@x.example", city="Lyon")
+    node.add(name="Luc Roy", email="luc@x.example", city="Paris")
 
 
 def people(node):
@@ -34,7 +38,7 @@ def waiting(node):
 def test_same_new_and_skip():
     with Federation() as f:
         fr = f.join("fr")
-        take(f, fr, MEMBERS)
+        enter(fr)
         before = people(fr)
         result = take(f, fr, LATER, REJECTS)
         check((result["added"], result["changed"], result["rejected"]) == (0, 0, 2), result)
@@ -66,7 +70,7 @@ def test_same_new_and_skip():
 
 def test_what_was_skipped_is_not_asked_again():
     with Federation() as f:
-        take(f, f.hq, MEMBERS)
+        enter(f.hq)
         for _ in range(2):
             take(f, f.hq, LATER, REJECTS)
             check(len(waiting(f.hq)) == 2, "each row waits once")
@@ -83,7 +87,7 @@ def test_what_was_skipped_is_not_asked_again():
 
 def test_a_row_that_was_mended_waits_no_longer():
     with Federation() as f:
-        take(f, f.hq, MEMBERS)
+        enter(f.hq)
         take(f, f.hq, LATER, REJECTS)
         row = waiting(f.hq)["Léa Roy"]
         check(f.hq.ctl("import", "review", row["id"], "maybe", check=False)[0] == USAGE, "maybe")
@@ -108,7 +112,7 @@ def test_two_new_people_with_one_mailbox():
 def test_a_name_alone_is_said():
     """As before, whoever brings an e-mail address is new beside a bare name; but not in silence."""
     with Federation() as f:
-        take(f, f.hq, "name\nAnn\n")
+        f.hq.add(name="Ann")
         result = take(f, f.hq, "name,email\nAnn,ann@x.example\n")
         check(result["added"] == 1 and [n["code"] for n in result["notices"]] == ["namesakes"],
               result)
@@ -118,7 +122,7 @@ def test_two_chapters_add_the_same_row():
     with Federation() as f:
         added = set()
         for node in f.hq, f.join("fr"):
-            take(f, node, MEMBERS)
+            enter(node)
             take(f, node, LATER, REJECTS, "later.csv")
             row = waiting(node)["Léa Roy"]
             check((row["group"], row["file"], row["row"]) == ("similar", "later.csv", 3), row)
@@ -131,7 +135,7 @@ def test_two_chapters_add_the_same_row():
 
 def test_whoever_is_erased_waits_nowhere():
     with Federation() as f:
-        take(f, f.hq, MEMBERS)
+        enter(f.hq)
         take(f, f.hq, LATER, REJECTS)
         member = waiting(f.hq)["Nora Petit"]["member"]["id"]
         f.hq.ctl("members", "erase", member, "--wait", "60")
