@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* life_mark.h - Keep the mark of a membership for life (proto/members/life.h).
  *
- * fields_merge() turns expires=life into the mark.  An end date removes it, and so does an empty
- * cell that a mirror sends or a reviewer accepts.  Any other empty end date says nothing.  The
- * mark outlasts every status, so that a wrong one can be corrected. */
+ * fields_merge() turns expires=life into the mark.  An end date removes it, and so does an
+ * empty cell that a mirror sends or a reviewer accepts.  Any other empty end date says nothing.
+ * The mark outlasts every status, so that a wrong one can be corrected. */
 #ifndef CHAPTERD_GATE_LIFE_MARK_H
 #define CHAPTERD_GATE_LIFE_MARK_H
 

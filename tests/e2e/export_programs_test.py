@@ -83,7 +83,7 @@ def test_files_come_back():
                        "Ann Roy,roy@example.org,Current,,no\n"
                        "Bob Lee,lee@example.org,Deceased,1,\nCid Ito,ito@example.org,Pending,1,\n")
         check([r["Tags"] for r in export(f.hq, "mailchimp")[0]].count("VIP") == 1, "own tags")
-        f.hq.ctl("import", path, "--apply")
+        f.hq.ctl("import", path, "--apply", "--answer", "accept = changes-wait")
         ann, = [r for r in export(f.hq, "civicrm")[0] if r["First Name"] == "Ann"]
         check((ann["No Bulk Emails (User Opt Out)"], ann["Status Override"]) == ("1", ""), ann)
         rows, _ = export(f.hq, "mailchimp")

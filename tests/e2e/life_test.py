@@ -103,10 +103,9 @@ def test_words_about_something_else(c):
 @story
 def test_which_of_several_categories_says_it(c):
     def result_of(*answers):
-        result = load(c.node, listed, *answers)
+        load(c.node, listed, *answers)
         found = {x["name"]: (x["status"], x.get("expires"), MARK in x) for x in members(c.node)}
-        return ([found[x["name"]] for x in c.people[:4]],
-                [x["name"] for x in result.get("warnings", []) if x["code"] == "payment-unclear"])
+        return [found[x["name"]] for x in c.people[:4]]
 
     cells = [("Life member", "", ""), ("Fee waived", "", ""), ("Regular", "Life Sciences", ""),
              ("Regular", "Honorary", ""), *[("Regular", "", "25")] * 8]
@@ -114,12 +113,15 @@ def test_which_of_several_categories_says_it(c):
                "Group": group, "Amount": amount}
               for x, (category, group, amount) in zip(c.people, cells)]
     life, paid, lapsed = ("active", None, True), ("active", THIS, False), ("lapsed", None, False)
-    equal(result_of("--answer", "has_paid = entry in Amount", "--answer", "paid_until = " + THIS,
-                    "--answer", "active = Fee waived in Category",
-                    "--answer", "active = Life Sciences in Group"),
-          ([life, paid, lapsed, lapsed], [listed[3]["Name"]]))
+    answers = ("--answer", "has_paid = entry in Amount", "--answer", "paid_until = " + THIS,
+               "--answer", "active = Fee waived in Category",
+               "--answer", "active = Life Sciences in Group")
+    asked = load(c.node, listed, *answers, exits=4)["questions"]
+    equal([x["samples"] for x in asked], [["Life Sciences"], ["Honorary"]])
+    equal(result_of(*answers, "--answer", "pays = Life Sciences in Group",
+                    "--answer", "pays = Honorary in Group"), [life, paid, lapsed, lapsed])
     listed[2]["Group"] = ""
-    equal(result_of("--answer", "category = Group"), ([life, paid, lapsed, life], []))
+    equal(result_of("--answer", "category = Group"), [life, paid, lapsed, life])
 
 
 @story
@@ -192,7 +194,7 @@ def test_a_payment_says_it(c):
     has_life(c)
     paid("", "", exits=4)
     has_life(c)
-    equal(waiting(c.node), [{"expires": None, "status": "lapsed"}])
+    equal(waiting(c.node), [{"Paid 2030": None, "expires": None, "status": "lapsed"}])
     c.node.ctl("import", "review", "all", "reject")
     equal(warnings(paid("", "")), [])
     has_life(c)
@@ -215,8 +217,7 @@ def test_in_an_export(c):
     has_life(c)
     for cells in {}, {"expires": ""}:  # the second is an export of an older version
         equal(load(c.node, c.export(**cells))["changed"], 0)
-    load(c.node, c.export(expires=NEXT), exits=4)
-    accept(c.node, expires=NEXT)
+    equal(warnings(load(c.node, c.export(expires=NEXT))), ["ends-earlier"])
     has_no_life(c, expires=NEXT)
 
 

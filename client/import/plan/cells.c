@@ -134,6 +134,23 @@ static bool is_emptied(const struct import *import, const struct csv_row *row, s
            columns_cell(import->file_row, cells_source(import, at)).size == 0;
 }
 
+/* Check whether a cell that differs from the member, but changes nothing, is left unjudged. */
+static bool is_set_aside(const struct import *import, const struct csv_row *row, size_t at)
+{
+    const struct import_columns *columns = &import->columns;
+
+    if (import->mode != PLAN_UPDATE)
+        return true;
+    /* Another rule holds the cell back, so it may apply later without having changed.  But only
+     * three_way.h decides about the end of a life membership. */
+    if (import->plan.repeats[at])
+        return at != columns->expires || !life_is(import->plan.stored.expires);
+    /* An export without the column does not show the consent, only a copy of it. */
+    if (at == columns->mail && columns_cell(row, columns->id).size > 0)
+        return values_source(import->row_values, at) == COLUMN_NONE;
+    return columns->column[at].classes != NULL && import->plan.unknown_class;
+}
+
 static void read_row(struct import *import, const struct csv_row *row, bool known)
 {
     const struct import_columns *columns = &import->columns;
@@ -173,10 +190,8 @@ static void read_row(struct import *import, const struct csv_row *row, bool know
         field->is_shown =
             field->changes && cells->row.is_linked && at >= THREE_WAY_OTHERS &&
             slice_equal(field->value, layers_get(&import->before, column->name).shown);
-        /* A cell that another rule holds back may apply later, without having changed. */
         field->unnoted = known && change == NULL && !slice_equal(field->value, field->stored) &&
-                         (import->mode != PLAN_UPDATE || import->plan.repeats[i] ||
-                          (column->classes != NULL && import->plan.unknown_class));
+                         is_set_aside(import, row, i);
     }
     if (!known)
         fields[THREE_WAY_STATUS].value = columns_cell(row, columns->status);
