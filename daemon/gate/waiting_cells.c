@@ -114,7 +114,7 @@ enum status waiting_store(struct store_txn *txn, const struct waiting *waiting)
     struct review review = waiting->review;
 
     if (waiting->count == 0)
-        return review_rows_delete(txn, review.id);
+        return review_queue_delete(txn, review.id);
     mp_writer_init_heap(&fields, CONTROL_SIZE_MAX);
     mp_writer_init_heap(&cells, CONTROL_SIZE_MAX);
     waiting_write_fields(waiting, &fields);
@@ -133,7 +133,7 @@ enum status waiting_store(struct store_txn *txn, const struct waiting *waiting)
     review.reason = slice_of_text(wait_reason_text(waiting_reason(waiting)));
     review.fields = mp_writer_bytes(&fields);
     review.cells = mp_writer_bytes(&cells);
-    return review_rows_put(txn, &review);
+    return review_queue_put(txn, &review);
 }
 
 /* --- cells -------------------------------------------------------------------------------- */
@@ -204,7 +204,7 @@ void waiting_settle(struct base *base, uint32_t list, const struct waiting_cell 
 /* Read a member's next review, and advance `at`. */
 static enum status next_of(struct store_txn *txn, uint8_t at[ID_SIZE], struct review *out)
 {
-    const enum status status = review_rows_next(txn, at, at, out);
+    const enum status status = review_queue_next(txn, at, at, out);
 
     if (status == OK)
         memcpy(at, out->id, ID_SIZE);
@@ -248,7 +248,7 @@ static enum status follow(struct node *node, const uint8_t member[ID_SIZE], bool
 
     waiting_id(member, 0, at);
     while (status == OK && (status = next_of(txn, at, &review)) == OK)
-        status = is_removed ? review_rows_delete(txn, at) : withdraw(node, &review);
+        status = is_removed ? review_queue_delete(txn, at) : withdraw(node, &review);
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -269,7 +269,7 @@ enum status waiting_join(struct store_txn *txn, const struct waiting *added)
 {
     CLEANUP(waiting_done) struct waiting known = {};
     struct review review;
-    enum status status = review_rows_get(txn, added->review.id, &review);
+    enum status status = review_queue_get(txn, added->review.id, &review);
 
     if (status == NOT_FOUND)
         return waiting_store(txn, added);

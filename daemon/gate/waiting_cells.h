@@ -8,7 +8,7 @@
 #define CHAPTERD_GATE_WAITING_CELLS_H
 
 #include "daemon/own/write.h"
-#include "daemon/records/review_rows.h"
+#include "daemon/records/review_queue.h"
 #include "proto/members/three_way.h"
 
 struct waiting_cell {
@@ -38,7 +38,7 @@ void waiting_done(struct waiting *waiting);
 void waiting_write_fields(const struct waiting *waiting, struct mp_writer *writer);
 /* Store the review, or delete it if it has no cells. */
 enum status waiting_store(struct store_txn *txn, const struct waiting *waiting) MUST_CHECK;
-/* Store the review, or add its cells to a stored one.  A stored cell of the same field stays. */
+/* Store the review, or add its cells to a stored one.  No stored cell is replaced. */
 enum status waiting_join(struct store_txn *txn, const struct waiting *added) MUST_CHECK;
 /* Return NULL if no cell of that field waits. */
 struct waiting_cell *waiting_find(struct waiting *waiting, struct slice field);

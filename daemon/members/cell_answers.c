@@ -3,6 +3,8 @@
 #include "daemon/members/cell_answers.h"
 #include "daemon/gate/base_notes.h"
 #include "daemon/gate/membership.h"
+#include "daemon/own/fields.h"
+#include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -156,7 +158,7 @@ enum status cell_answers_finish(struct node *node, const struct cell_answers *an
     enum status status = settle(node, answers, import);
 
     if (status == OK)
-        status = review_rows_get(&node->turn->txn, answers->waiting.review.id, &review);
+        status = review_queue_get(&node->turn->txn, answers->waiting.review.id, &review);
     if (status != OK || (status = waiting_read(&review, &rest)) != OK)
         return status == NOT_FOUND ? OK : status;
     for (size_t i = 0; i < answers->waiting.count; i++) {

@@ -6,7 +6,7 @@
 #define CHAPTERD_MEMBERS_CELL_ANSWERS_H
 
 #include "daemon/gate/waiting_cells.h"
-#include "daemon/members/reviews.h"
+#include "daemon/members/review_answer.h"
 
 /* A zeroed struct is empty. */
 struct cell_answers {

@@ -9,19 +9,8 @@
 #define CHAPTERD_MEMBERS_REVIEWS_H
 
 #include "daemon/members/imports.h"
-#include "daemon/records/review_rows.h"
-
-enum review_word { REVIEW_SAME, REVIEW_NEW, REVIEW_SKIP, REVIEW_ACCEPT, REVIEW_REJECT };
-
-struct review_answer {
-    enum review_word word;
-    struct slice field; /* if not empty: the only cell that is answered */
-    struct slice seen;  /* if not empty: the cells as "review.list" has shown them */
-    const char *who;
-    /* Before the answer: 0, or an import for a row that has none.  After it: the import that
-     * has the change, or 0 if nothing changed. */
-    uint64_t import;
-};
+#include "daemon/members/review_answer.h"
+#include "daemon/records/review_queue.h"
 
 /* Add a row.  Identical rows are listed only once, and a skipped row is not added again. */
 enum status reviews_add(struct node *node, const struct review *review) MUST_CHECK;

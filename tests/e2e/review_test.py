@@ -56,7 +56,8 @@ def test_same_new_and_skip():
         answer = fr.json("import", "review", rows["Léa Roy"]["id"], "new")
         check(waiting(fr) == {}, waiting(fr))
         after = people(fr)
-        check(after == [("Luc Roy", "luc@x.example", "Paris"), ("Léa Roy", "luc@x.example", "Paris"),
+        check(after == [("Luc Roy", "luc@x.example", "Paris"),
+                        ("Léa Roy", "luc@x.example", "Paris"),
                         ("Nora Petit", "nora@work.example", "Lyon")], after)
         # answered once, the same file asks nothing any more
         result = take(f, fr, LATER)
@@ -147,6 +148,7 @@ def test_whoever_is_erased_waits_nowhere():
 
 
 if __name__ == "__main__":
-    main(test_same_new_and_skip, test_a_name_alone_is_said, test_what_was_skipped_is_not_asked_again,
+    main(test_same_new_and_skip, test_a_name_alone_is_said,
+         test_what_was_skipped_is_not_asked_again,
          test_a_row_that_was_mended_waits_no_longer, test_two_new_people_with_one_mailbox,
          test_two_chapters_add_the_same_row, test_whoever_is_erased_waits_nowhere)

@@ -84,7 +84,7 @@ def test_one_answer_for_each_cell():
                      "from other.csv, row 2", "import review differs accept"):
             check(text in shown, shown)
         equal(in_review(hq), 1)
-        for words, code in (("accept", "street"), FAILED), (("accept", ""), USAGE), (("new",), FAILED):
+        for *words, code in ("accept", "street", FAILED), ("accept", "", USAGE), ("new", FAILED):
             equal(hq.ctl("import", "review", review["id"], *words, check=False)[0], code)
         equal(hq.ctl("import", "review", "all", "accept", "city", check=False)[0], USAGE)
         equal(hq.json("import", "review", "all", "same")["answered"], 0)

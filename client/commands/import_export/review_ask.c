@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* review_ask.c - Print numbered choices on standard error, and read them from standard input. */
+/* review_ask.c - Print numbered choices on standard error, and read the replies. */
 #include "client/commands/import_export/review_ask.h"
 
 #include <stdio.h>

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* review_rows.h - Store the imported rows that wait for a person's answer.
+/* review_queue.h - Store the imported rows that wait for a person's answer.
  *
  * A row asks who a person is (members/reviews.h), or holds the cells of a known member that
  * wait (gate/waiting_cells.h).  The rows are local, and contain personal data. */
-#ifndef CHAPTERD_RECORDS_REVIEW_ROWS_H
-#define CHAPTERD_RECORDS_REVIEW_ROWS_H
+#ifndef CHAPTERD_RECORDS_REVIEW_QUEUE_H
+#define CHAPTERD_RECORDS_REVIEW_QUEUE_H
 
 #include "daemon/io/store.h"
 
@@ -31,14 +31,14 @@ static inline bool review_is_change(const struct review *review)
 }
 
 /* The slices of a row that was read point into the store. */
-enum status review_rows_get(struct store_txn *txn, const uint8_t id[ID_SIZE],
-                            struct review *out) MUST_CHECK;
+enum status review_queue_get(struct store_txn *txn, const uint8_t id[ID_SIZE],
+                             struct review *out) MUST_CHECK;
 /* Read the first row whose id is above `after`.  If `prefix` is not NULL, the id must begin
  * with its first REVIEW_PREFIX_SIZE bytes.  `after` is NULL at first, and may be `out->id`. */
-enum status review_rows_next(struct store_txn *txn, const uint8_t *prefix, const uint8_t *after,
-                             struct review *out) MUST_CHECK;
+enum status review_queue_next(struct store_txn *txn, const uint8_t *prefix,
+                              const uint8_t *after, struct review *out) MUST_CHECK;
 /* The row may point into the store. */
-enum status review_rows_put(struct store_txn *txn, const struct review *review) MUST_CHECK;
-enum status review_rows_delete(struct store_txn *txn, const uint8_t id[ID_SIZE]) MUST_CHECK;
+enum status review_queue_put(struct store_txn *txn, const struct review *review) MUST_CHECK;
+enum status review_queue_delete(struct store_txn *txn, const uint8_t id[ID_SIZE]) MUST_CHECK;
 
 #endif

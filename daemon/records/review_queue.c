@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* review_rows.c - Encode a row under its id:
+/* review_queue.c - Encode a row under its id:
  *
  *   "review.0190a1b2-..." -> [time, import, member or nil, reason, fields or nil,
  *                             file, row, cells or nil]
  *
  * Version 1.9.0 has stored only the first five values. */
-#include "daemon/records/review_rows.h"
+#include "daemon/records/review_queue.h"
 #include "daemon/turn/meta.h"
 
 #include <string.h>
@@ -58,8 +58,8 @@ static enum status decode(const char *name, struct slice value, struct review *o
     return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
 }
 
-enum status review_rows_get(struct store_txn *txn, const uint8_t id[ID_SIZE],
-                            struct review *out)
+enum status review_queue_get(struct store_txn *txn, const uint8_t id[ID_SIZE],
+                             struct review *out)
 {
     char name[META_NAME_SIZE];
     struct slice value;
@@ -70,8 +70,8 @@ enum status review_rows_get(struct store_txn *txn, const uint8_t id[ID_SIZE],
     return status == OK ? decode(name, value, out) : status;
 }
 
-enum status review_rows_next(struct store_txn *txn, const uint8_t *prefix, const uint8_t *after,
-                             struct review *out)
+enum status review_queue_next(struct store_txn *txn, const uint8_t *prefix,
+                              const uint8_t *after, struct review *out)
 {
     char begin[META_NAME_SIZE] = META_REVIEW;
     char name[META_NAME_SIZE] = "";
@@ -88,7 +88,7 @@ enum status review_rows_next(struct store_txn *txn, const uint8_t *prefix, const
     return status == OK ? decode(name, value, out) : status;
 }
 
-enum status review_rows_put(struct store_txn *txn, const struct review *review)
+enum status review_queue_put(struct store_txn *txn, const struct review *review)
 {
     CLEANUP(mp_writer_done) struct mp_writer writer = {};
     char name[META_NAME_SIZE];
@@ -112,7 +112,7 @@ enum status review_rows_put(struct store_txn *txn, const struct review *review)
     return store_put_meta(txn, name, mp_writer_bytes(&writer));
 }
 
-enum status review_rows_delete(struct store_txn *txn, const uint8_t id[ID_SIZE])
+enum status review_queue_delete(struct store_txn *txn, const uint8_t id[ID_SIZE])
 {
     char name[META_NAME_SIZE];
 
