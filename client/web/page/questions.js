@@ -131,6 +131,7 @@ export function drawQuestions(list, picture) {
 }
 
 const valueMeanings = { yes: _("Yes"), no: _("No"), no_mail: _("Unsubscribed"), empty: _("no effect"),
+                        pays: _("Has to pay"), exempt: _("Counts without paying"),
                         no_payments: _("Does not say who has paid"),
                         member_class: _("Class"), applies_to: _("Chapters applied to") };
 const settings = { dates: _("Dates"), calendar: _("Calendar"), names: _("Names with a comma"), sheet: _("Sheet"),
@@ -141,6 +142,9 @@ const settingValues = new Map(Object.entries({
     dmy: _("Day first: 25/12/2020"), mdy: _("Month first: 12/25/2020"), ymd: _("Year first: 2020/12/25"),
     last_first: _("The last name comes first"), as_written: _("Keep as written"), none: _("None"),
     skip: _("Do not import"), import: _("Import"), left: statuses.left }));
+
+/* A line names a long cell, or a whole row, by a key that means nothing to a reader. */
+const withoutKey = (text) => text.replace(/\.\.\.#[\da-f]+$/, "…").replace(/^…$/, _("One row of the list"));
 
 /* Put a line of the map into words.  A remembered line has no label from this visit. */
 function describe(list, line) {
@@ -155,12 +159,15 @@ function describe(list, line) {
         return column === undefined ? text === "all" ? _("Everyone in the list has paid") : _("Only those without an end date get one from this list")
             : fillText(owed ? _("An amount in \"{column}\" is still owed") : _("An entry in \"{column}\" means paid"), { column });
     }
+    if (text?.startsWith("rows with only a name #")) {
+        return left === "empty" ? _("Rows with only a name are headings") : _("Rows with only a name are members");
+    }
     const meaning = left.startsWith("chapter ") ? left.slice("chapter ".length).replace(/^none$/, _("No chapter"))
         : left.startsWith("class ") ? className(left.slice("class ".length))
         : meanings.get(left) ?? statuses[left] ?? kinds[left] ?? (/^[A-Z]{2}$/.test(left) && country(left));
 
     if (meaning || (left in valueMeanings && !list.draft.labels.has(line))) {
-        return `\u2068${text}\u2069 → ${meaning || valueMeanings[left]}`;
+        return `\u2068${withoutKey(text)}\u2069 → ${meaning || valueMeanings[left]}`;
     }
     return list.draft.labels.get(line) ?? (left in settings
         ? `${settings[left]} → \u2068${settingValues.get(text) ?? capitalized(text)}\u2069`
