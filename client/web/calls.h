@@ -75,7 +75,7 @@
     X("offices.end", "id ends", true)                                                          \
     X("offices.list", "chapter all cursor deep", false)                                        \
     X("offices.remove", "id", true)                                                            \
-    X("review.answer", "id answer field cells import", true)                                   \
+    X("review.answer", "id answer field cells", true)                                          \
     X("review.list", "member cursor", false)                                                   \
     X("roll.list", "date doubts chapter cursor", false)                                        \
     X("source.answer", "fields", true)                                                         \

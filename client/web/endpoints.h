@@ -33,6 +33,7 @@
     X("export", endpoint_export, ENDPOINT_LARGE, false)                                        \
     X("members.facets", endpoint_facets, ENDPOINT_SMALL, false)                                \
     X("page", endpoint_page, ENDPOINT_SMALL, false)                                            \
+    X("review.answers", endpoint_review_answers, ENDPOINT_LARGE, true)                         \
     X("spreadsheet", endpoint_spreadsheet, ENDPOINT_LARGE, false)                              \
     X("web.invite", endpoint_web_invite, ENDPOINT_SMALL, true)
 

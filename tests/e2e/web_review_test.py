@@ -86,6 +86,7 @@ def check_groups(node, browser, ids):
     node.ctl("members", "edit", ids["Di"], "expires=2061-12-31")
     browser.press("Use the list's values for all 7")
     browser.sees("#message", "1 row was not")
+    browser.sees("#message", "changed this field in the meantime")
     browser.sees(".review-group h3", "changed here after")
     waits_for(browser, 1)
     browser.sees(".side.reject", "Dec 31, 2061")

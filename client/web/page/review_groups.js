@@ -2,17 +2,19 @@
 /* review_groups.js - Show the imported rows that wait for an answer, grouped by their reason.
  *
  * One click answers a cell, a row, a group or a whole file. */
-import { counted } from "./bulk.js";
+import { counted, slices } from "./bulk.js";
 import { button, el, fill, fillText, replace } from "./dom.js";
 import { _, n_, number } from "./language.js";
 import { say, trouble } from "./message.js";
 import { backLink, heading } from "./pieces.js";
 import { answerButton, drawChangeCard, drawPersonCard, groupOf, listOf } from "./review_cards.js";
-import { answerReview, fetchReviews, sendAnswer } from "./reviews.js";
+import { answerOf, answerReview, fetchReviews } from "./reviews.js";
+import { ask, Problem } from "./server.js";
 import { waitReasons } from "./wait_reasons.js";
 
 const ROWS_FIRST = 3; /* of each group */
 const ROWS_MORE = 20;
+const ANSWERS_PER_REQUEST = 100;
 
 const groupTitles = new Map([
     ["edited", _("The member was changed here after the list was imported.")], ...waitReasons,
@@ -33,26 +35,17 @@ function sayRefused(error) {
     return [];
 }
 
-/* A row that the daemon refuses keeps waiting, and does not hold up the others.  Rows without an import of
- * their own share one, so that one undo takes them back. */
+/* A row that the daemon refuses keeps waiting, and does not hold up the others. */
 async function answerAll(rows, wordOf, progress) {
     const answers = [];
-    let shared;
+    let reply = {};
     let failure = null;
 
-    for (const [at, review] of rows.entries()) {
-        progress.replaceChildren(fillText(_("{done} of {total} done"), { done: number(at), total: number(rows.length) }));
-        try {
-            const result = await sendAnswer(review, wordOf(review), { import: shared });
-
-            answers.push({ review, word: wordOf(review) });
-            shared = result.import && result.import !== review.import ? result.import : shared;
-        } catch (error) {
-            failure = error;
-            if (error.isOutage) {
-                break;
-            }
-        }
+    for (const some of slices(rows, ANSWERS_PER_REQUEST)) {
+        reply = await ask("review.answers", { answers: some.map((review) => answerOf(review, wordOf(review))), import: reply.import });
+        failure = reply.refusal ? new Problem(422, reply.refusal) : failure;
+        answers.push(...some.filter(({ id }) => reply.answered.includes(id)).map((review) => ({ review, word: wordOf(review) })));
+        progress.replaceChildren(fillText(_("{done} of {total} done"), { done: number(answers.length), total: number(rows.length) }));
     }
     const left = rows.length - answers.length;
 

@@ -17,14 +17,13 @@ export async function fetchReviews(applicants, member) {
     return reviews;
 }
 
-/* Send an answer.  The daemon refuses it if a cell is no longer as it was shown.  more can name a field, and an
- * import for a row that has none. */
-export const sendAnswer = ({ id, cells }, word, more) => ask("review.answer", {
-    id, answer: word, cells: cells?.map(({ field, listed, stored }) => ({ field, listed, stored })), ...more });
+/* Return the arguments of review.answer.  The daemon refuses them if a cell is no longer as it was shown. */
+export const answerOf = ({ id, cells }, word) =>
+    ({ id, answer: word, cells: cells?.map(({ field, listed, stored }) => ({ field, listed, stored })) });
 
-/* Do that, and tell the user what else has followed from the answer.  field is optional. */
+/* Send an answer, and tell the user what else has followed from it.  field is optional. */
 export async function answerReview(review, word, field) {
-    const notes = drawConsequences(await sendAnswer(review, word, { field }));
+    const notes = drawConsequences(await ask("review.answer", { ...answerOf(review, word), field }));
 
     if (notes.length > 0) {
         say(fill(_("{name} was saved."), { name: nameOf(review) }), ...notes);
