@@ -72,8 +72,8 @@ def test_each_choice_says_what_it_does(c):
                  "owed: 4 of 12")
     check_choice(rows(c, "Saldo", ("€-10.00", "25", "(5)")), "has_paid = no entry in Saldo",
                  "owed: 8 of 12")
-    check_choice(rows(c, "Kasse", ("25 (by cheque at the meeting)", "-25.00, sent back in January",
-                                   "")), "has_paid = entry in Kasse", "paid: 4 of 12")
+    check("has_paid = entry in Kasse" in choices(look(c, rows(c, "Kasse", ("25 cash", "", "")))),
+          "a column whose cells all need a question")
     check_choice([{**{f"Room {i}": f"{i + 10}" for i in range(20)}, **x} for x in rows(c, "Kasse")],
                  "has_paid = entry in Kasse", "paid: 4 of 12")
     check_choice(rows(c, "Fee due", ("", "25", "50")), "has_paid = no entry in Fee due",
@@ -169,40 +169,9 @@ def test_words_among_amounts(c):
     listed = rows(c, "Amount", ("25", "25", ""))
     for row, word in zip(listed, ("lifetime", "waived", "will pay")):
         row["Amount"] = word
-    load(c.node, listed, *BY_AMOUNT, *UNTIL)
+    load(c.node, listed, *BY_AMOUNT, *UNTIL, "--answer", "lapsed = will pay")
     equal(standing(c), {("active", None): 1, ("active", THIS): 7, ("lapsed", None): 4})
     equal(undated(c.node), [])
-
-
-@story
-def test_a_remark_among_amounts_is_pointed_out(c):
-    def remarks(*answers):
-        result = load(c.node, listed, *answers)
-        return [(x["name"], x["text"].split(". ")[0]) for x in result.get("warnings", [])
-                if x["code"] == "payment-unclear"]
-
-    listed = rows(c, "Amount", ("25", "25", ""))
-    for row, word in zip(listed, ("cash", "waived", "-")):
-        row["Amount"] = word
-    name = listed[0]["Name"]
-    equal(remarks(*BY_AMOUNT, *UNTIL),
-          [(name, '"cash" is not a plain amount, and this member counts as not paid')])
-    equal(remarks("--answer", "has_paid = no entry in Amount", *UNTIL),
-          [(name, '"cash" is not a plain amount, and this member counts as paid')])
-    equal(remarks(*BY_AMOUNT, *UNTIL), [])  # the member is paid up now
-    for row in listed[3:9]:
-        row["Amount"] = "cash"
-    equal(remarks("--answer", "paid_until = " + NEXT),
-          [(row["Name"], '"cash" is not a plain amount, and this member counts as paid')
-           for row in (listed[0], *listed[3:9])])
-
-
-@story
-def test_an_amount_with_a_remark_is_pointed_out(c):
-    listed = rows(c, "Amount", ("25", "25", "25"))
-    listed[0]["Amount"], listed[1]["Amount"] = "25 refunded", "25 euros"
-    equal([(x["code"], x["name"]) for x in load(c.node, listed, *BY_AMOUNT, *UNTIL)["warnings"]],
-          [("payment-unclear", listed[0]["Name"])])
 
 
 @story
@@ -261,10 +230,11 @@ def test_who_is_never_asked():
 
         check(asks(), "a chapter that inherits the year")
         check(not asks("--mode", "mirror") and not asks("--absent", "lapse"), "a complete list")
-        for setting, back in ("fee=hq", "fee=none"), ("ends=none", "ends=hq"):
-            c.node.ctl("members", "year", setting)
-            check(not asks(), setting)
-            c.node.ctl("members", "year", back)
+        c.node.ctl("members", "year", "fee=hq")
+        check(not asks(), "HQ collects the fees")
+        c.node.ctl("members", "year", "fee=none", "ends=none")
+        check(asks() and "questions" not in look(c, rows(c)), "without a year, only payments ask")
+        c.node.ctl("members", "year", "ends=hq")
         load(c.node, rows(c, "Amount"), "--answer", "paid_until = none")
         c.node.federation.pass_to("2032-01-20 12:00")
         check(not asks(), "the answer holds for good")

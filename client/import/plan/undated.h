@@ -34,6 +34,7 @@ struct undated {
          * the day and with the month first. */
         uint64_t paid[2];
         uint64_t unreadable[2]; /* dates */
+        uint64_t unclear;       /* entries that would be asked about */
     } columns[CSV_COLUMNS_MAX];
     struct memo entries;
 };

@@ -514,13 +514,15 @@ static void test_remarks(void **state)
         { "Name,Last day of membership\nEva Berg,2020-01-13",
           "unknown-column(Last day of membership)", NULL },
         { "Name,Spouse\nEva Berg,Ian (deceased)", "Eva Berg/", NULL },
+        /* A lapsed member still gets mail. */
+        { "Name,Status,Notes\nEva Berg,lapsed,resigned in May", "remark(Notes)", NULL },
+        { "Name,Expires,Notes\nEva Berg,2001-01-02,died", "remark(Notes)", NULL },
         /* The other columns already say it. */
-        { "Name,Status,Notes\nEva Berg,lapsed,resigned in May", "Eva Berg,status=lapsed/",
-          NULL },
+        { "Name,Status,Notes\nEva Berg,left,resigned in May", "Eva Berg,status=left/", NULL },
         { "Name,Status,Notes\nEva Berg,active,resigned in May", "remark(Notes)", NULL },
         { "Name,Newsletter,Notes\nEva Berg,no,post only", "Eva Berg,mail=no/", NULL },
-        { "Name,Expires,Notes\nEva Berg,2001-01-02,did not renew",
-          "Eva Berg,expires=2001-01-02/", NULL },
+        { "Name,Expires,Notes\nEva Berg,2001-01-02,lapsed", "Eva Berg,expires=2001-01-02/",
+          NULL },
     };
 
     (void)state;
