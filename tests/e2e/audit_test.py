@@ -132,9 +132,10 @@ def test_a_list_has_added_a_mover_again():
         answer(lu, "accept", offer(fr, lu, fr.add(**FIELDS)["id"]))
         ends_at(lu, fr)
         # Only an older version would import her row as it is.
-        imported(fr, [{**FIELDS, "email": "namesake@example.org"}])
+        imported(fr, [{**FIELDS, "name": "Somebody Else", "email": "other@example.org"}])
         all_is_well(f)
-        fr.ctl("members", "edit", own(fr)[0]["id"], "email=" + FIELDS["email"])
+        fr.ctl("members", "edit", own(fr)[0]["id"], "email=" + FIELDS["email"],
+               "name=" + FIELDS["name"])
         check(found(fr) == ["member-twice"], fr.status())
         follow(f, fr, raised(f, fr, "member-twice"))
         ends_at(lu, fr)
@@ -148,8 +149,9 @@ def test_a_linked_member_is_no_second_record():
         f.agree()
         answer(f.hq, "accept", offer(fr, f.hq, fr.add(**FIELDS)["id"]))
         ends_at(f.hq, fr)
-        imported(fr, [{**FIELDS, "email": "namesake@example.org"}])
-        fr.ctl("members", "edit", own(fr)[0]["id"], "email=" + FIELDS["email"])
+        imported(fr, [{**FIELDS, "name": "Somebody Else", "email": "other@example.org"}])
+        fr.ctl("members", "edit", own(fr)[0]["id"], "email=" + FIELDS["email"],
+               "name=" + FIELDS["name"])
         check(found(fr) == ["member-twice"], fr.status())
         person = own(f.hq)[0]["id"]
         f.hq.ctl("members", "edit", person, "applies_to=fr")

@@ -94,6 +94,9 @@ def test_another_person_in_a_members_row_is_reviewed():
     with Federation() as f:
         sheet = Sheet(f, "external_id", "joined")
         rows = sheet.rows
+        rows.append(person("Luc Roy", 20) | {"name": "Roy Luc"})
+        sheet.load()
+        rows[-1]["name"] = "Roy Marie"
         rows[0]["name"] = "Marc Arnaud"
         rows[3]["name"] = "Pauline Delmas"
         rows[4].update(name="Eva Novak", email="eva.novak@example.org", phone="")
@@ -101,7 +104,7 @@ def test_another_person_in_a_members_row_is_reviewed():
         rows.append({**rows[6], "name": "Gesa Weber"})
         sheet.check_asked(("Marc Arnaud", "Anne Arnaud"), ("Pauline Delmas", "Paul Delmas"),
                           ("Eva Novak", "Eva Engel"), ("Farid Fabre", "Farid Fabre"),
-                          ("Gesa Weber", "Gesa Graf"))
+                          ("Gesa Weber", "Gesa Graf"), ("Roy Marie", "Roy Luc"))
     with Federation() as f:
         sheet = Sheet(f)
         sheet.rows[0] = {**person("Anne Roy", 20), "external_id": sheet.rows[0]["external_id"]}

@@ -42,8 +42,9 @@ def test_a_transferred_member_is_not_added_again():
         with open(result["rejects_file"], encoding="utf-8") as file:
             check("transferred to chapter lu" in file.read(), result)
         check([m["name"] for m in own(fr)] == ["Luc Roy"], "only a removed member is added again")
-        imported(fr, write(f, "others.csv", "name,email\nPaul Petit,nora@example.org\n"
-                           "Nora Petit,petit@example.com\n"), OK)
+        result = imported(fr, write(f, "others.csv", "name,email\nPaul Petit,nora@example.org\n"
+                                    "Nora Petit,petit@example.com\n"), REJECTS)
+        check(result["added"] == result["rejected"] == 1, "a new address may be hers")
         fr.add(name="Nora Petit", email="nora@example.org")
         imported(fr, write(f, "back.csv", "name,email\nNora Petit,nora@example.org\n"), OK)
         check(len(own(fr)) == 2 and len(own(lu)) == 1, own(fr))

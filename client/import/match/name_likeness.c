@@ -188,6 +188,18 @@ bool names_are_apart(struct slice a, struct slice b)
     return names_compare(a, b) == NAMES_DIFFERENT && !names_differ_in_ending(a, b);
 }
 
+bool names_family_first_by(struct slice address, struct slice name)
+{
+    struct name mailbox;
+    struct name folded;
+
+    name_words_read(address, UMLAUTS_DROPPED, &mailbox);
+    name_words_read(name, UMLAUTS_DROPPED, &folded);
+    return mailbox.count > 1 && folded.count > 1 && !marks_family_name_first(name) &&
+           name_words_equal(mailbox.words[1], folded.words[0]) &&
+           mailbox.words[0].letters[0] == folded.words[folded.count - 1].letters[0];
+}
+
 bool names_family_first_in(struct slice country, struct slice name)
 {
     static const char *const countries[] = { "CN", "HK", "HU", "JP", "KH", "KP",

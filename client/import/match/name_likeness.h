@@ -22,6 +22,9 @@ enum name_likeness names_compare(struct slice a, struct slice b);
 bool names_differ_in_ending(struct slice a, struct slice b);
 /* Check whether the names are certainly those of two people. */
 bool names_are_apart(struct slice a, struct slice b);
+/* Check whether an e-mail address suggests that the name begins with the family name, as
+ * paul.roy@ and p.roy@ do for Roy Paul. */
+bool names_family_first_by(struct slice address, struct slice name);
 /* Check whether a name in Latin letters may begin with the family name, as is usual in this
  * country.  NAMES_RENAMED may then mean two relatives. */
 bool names_family_first_in(struct slice country, struct slice name);
