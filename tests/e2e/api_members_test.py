@@ -38,7 +38,9 @@ def test_one_member():
         for field, value in (("email", "x"), ("name", None), ("id", "7"), ("joined", "1.2.03")):
             equal(api.expect(422, "PATCH", path, {field: value})["field"], field)
         equal(api.expect(422, "PATCH", path, {"phone": 351})["field"], "phone")
-        equal([x["member"] for x in api.expect(201, "POST", "/members", ANA)["warnings"]], [member])
+        equal(api.expect(409, "POST", "/members", ANA)["values"], {"member": member})
+        twin = api.expect(201, "POST", "/members", ANA, again="true")
+        equal([x["member"] for x in twin["warnings"]], [member])
         api.expect(204, "DELETE", path)
         for method, body in (("GET", None), ("PATCH", ANA), ("DELETE", None)):
             api.expect(404, method, path, body)
@@ -94,7 +96,7 @@ def test_too_many_fields():
     with Federation() as f, api_of(f.hq) as api:
         member = api.expect(201, "PUT", BY + "1", ANA)["id"]
         for count in (126, 129, 3000):
-            many = {**ANA, **{"field %d" % n: "x" for n in range(count)}}
+            many = {**ANA, "email": "many@example.org", **{"field %d" % n: "x" for n in range(count)}}
             for request in (("PUT", BY + "1"), ("PUT", BY + "2"), ("POST", "/members"),
                             ("PATCH", "/members/" + member)):
                 refusal = api.expect(422, *request, many)

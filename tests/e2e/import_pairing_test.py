@@ -4,6 +4,7 @@
 import json
 
 from federation import Failed, Federation, check, main
+from short_list_test import relayed
 from support import equal, write
 
 OK, REJECTS = 0, 4
@@ -39,10 +40,13 @@ class Sheet:
     def reviews(self):
         return self.node.ask("review.list")["reviews"]
 
-    def load(self, expected=OK, *options, name="sheet.csv"):
+    def save(self):
         lines = [[row[field] for field in self.fields] for row in [COLUMNS, *self.rows]]
-        path = write(self.federation, name, "".join(",".join(line) + "\n" for line in lines))
-        code, out, err = self.node.ctl("--json", "import", path, "--apply", *options, check=False)
+        return write(self.federation, "sheet.csv", "".join(",".join(line) + "\n" for line in lines))
+
+    def load(self, expected=OK, *options):
+        code, out, err = self.node.ctl("--json", "import", self.save(), "--apply", *options,
+                                       check=False)
         check(code == expected, f"{self.fields}: exit {code}: {out}{err}")
         return json.loads(out)
 
@@ -128,6 +132,18 @@ def test_a_name_is_corrected_on_either_side_without_an_address():
         equal(len(sheet.members()), len(NAMES))
 
 
+def test_another_list_finds_a_member_by_a_former_address():
+    with Federation() as f:
+        sheet = Sheet(f, "external_id")
+        former = dict(sheet.rows[0], expires="2100-12-31")
+        sheet.rows[0]["email"] = "anne@example.net"
+        sheet.load()
+        sheet.rows, sheet.fields = [former], ["name", "email", "expires"]
+        equal(sheet.load(REJECTS)["rejected"], 0)
+        equal([sheet.show("Anne Arnaud")[field] for field in ("email", "expires")],
+              ["anne@example.net", "2100-12-31"])
+
+
 def test_a_row_that_was_not_admitted_is_no_newcomer():
     with Federation() as f:
         sheet = Sheet(f, "external_id")
@@ -162,6 +178,20 @@ def test_people_who_have_gone_return_only_after_an_answer():
         equal({m["name"]: m.get("mail") for m in sheet.members() if m["name"] in NAMES[:4]},
               {"Anne Arnaud": "no", "Clara Caron": "no"})
         equal(sheet.reviews(), [])
+
+
+def test_a_member_is_removed_during_the_import():
+    with Federation() as f:
+        sheet = Sheet(f)
+        sheet.rows[0]["city"] = "Lyon"
+
+        def interfere(request):
+            if b"import.begin" in request:
+                f.hq.ctl("members", "remove", sheet.ids["Anne Arnaud"])
+            return request
+
+        (code, _, _), _ = relayed(f, "import", sheet.save(), "--apply", edit=interfere)
+        equal((code, len(sheet.members()), len(sheet.reviews())), (REJECTS, len(NAMES) - 1, 1))
 
 
 def test_a_restored_member_keeps_a_renewal():
@@ -212,8 +242,10 @@ if __name__ == "__main__":
     main(test_corrections_and_newcomers_need_no_review,
          test_another_person_in_a_members_row_is_reviewed,
          test_a_name_is_corrected_on_either_side_without_an_address,
+         test_another_list_finds_a_member_by_a_former_address,
          test_a_row_that_was_not_admitted_is_no_newcomer,
          test_people_who_have_gone_return_only_after_an_answer,
+         test_a_member_is_removed_during_the_import,
          test_a_restored_member_keeps_a_renewal,
          test_the_row_of_a_merged_record_does_not_undo_the_kept_values,
          test_a_person_is_not_entered_twice)
