@@ -184,7 +184,7 @@ class Year:
                 [["name", "email", *columns]]
                 + [[person.name, person.email, *(cell(person) for cell in columns.values())]
                    for person in people])
-        return self.ctl(node, "import", path, "--apply", "--force")
+        return self.ctl(node, "import", path, "--apply", "--force", "--answer=paid_until = none")
 
     def run_on(self, node, people, *words):
         """Run a command on the node's records of those people."""

@@ -64,11 +64,11 @@ def class_of(node, member):
     return node.json("members", "show", member).get("member_class")
 
 
-def import_text(node, text):
+def import_text(node, text, *answers):
     path = os.path.join(node.federation.dir, "list.csv")
     with open(path, "w") as file:
         file.write(text)
-    node.ctl("import", path, "--apply")
+    node.ctl("import", path, "--apply", *("--answer=" + x for x in answers))
 
 
 def test_a_members_class():
@@ -87,9 +87,10 @@ def test_a_members_class():
 
         exported = fr.ctl("export")[1]
         equal(exported.splitlines()[0], header + ",member_class")
-        import_text(fr, exported.replace(",student", ",senior"))
+        import_text(fr, exported.replace(",student", ",senior"), "accept = changes-wait")
         equal(class_of(fr, ann), "senior")
-        import_text(fr, "Name,Member Class\nBo Lee,Gold\n")
+        import_text(fr, "Name,Member Class\nBo Lee,Gold\n", "own = Member Class",
+                    "member_class = none")
         bo, = fr.json("members", "list", "--search", "Bo Lee")
         equal(fr.json("members", "show", bo["id"]).get("Member Class"), "Gold")
         import_text(fr, fr.ctl("export")[1].replace("Gold", "Silver"))
