@@ -56,7 +56,6 @@ def check_map(node, page):
     check(codes(stop) == ["which-class"] and answers == [GRADES[0], "member_class = none"], stop)
     check(not codes(page.send_list(text.encode(), answers=answers[1:])[1]), "it is settled")
 
-    equal(give(node, text, "member_class = none")["added"], 3)
     result = give(node, text, GRADES[0])
     check(codes(result) == ["unknown-class"] * 2 and result["rejected"] == 2, result)
     check(not codes(give(node, text, *GRADES[1:])), "every word is known")

@@ -34,8 +34,8 @@ time_t time(time_t *timer)
 
 struct list_case {
     const char *list;
-    /* "a,b" for two rows.  "!" is a rejected row and "~" a held one.  "?code" is a question that
-     * stops the import, and " ~code" one that does not. */
+    /* "a,b" for two rows.  "!" is a rejected row and "~" a held one.  "?code" is a question
+     * that stops the import, and " ~code" one that does not. */
     const char *expected;
     const char *map;
     const char *path;
