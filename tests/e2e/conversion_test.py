@@ -29,7 +29,8 @@ def refusal(node, programs=BIN, prefix=()):
 
 
 def names(node):
-    return sorted(m["name"] for m in node.json("members", "list", "--chapter", node.code))
+    """A member who is being recovered has no name for a moment."""
+    return sorted(m.get("name", "") for m in node.json("members", "list", "--chapter", node.code))
 
 
 def grace(node):

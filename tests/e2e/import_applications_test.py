@@ -136,9 +136,10 @@ def check_guard(hq):
         text = text_of([x | change for x in people[:count]] + people[count:])
         return codes(give(hq, text, options=options))
 
-    for change in {"applies_to": "none"}, {"status": "left"}:
+    for change, in_an_update in (({"applies_to": "none"}, "changes-wait"),
+                                 ({"status": "left"}, "many-leave")):
         equal(questions(12, change, *MIRROR), ["many-leave"])
-        check("many-leave" in questions(12, change), "an update is not asked")
+        equal(questions(12, change), [in_an_update])
         equal(questions(7, change, "--mode=mirror"), [])
     equal(questions(12, {"status": "lapsed"}, "--mode=mirror"), [])
     equal(questions(12, change, *MIRROR, "--force"), [])
@@ -293,7 +294,8 @@ def test_a_chapter_that_mirrors_its_own_tool():
             hq.ctl("members", "edit", ids[hq], edit)
             until(lambda: ann(fr, "status"), [status], "HQ's ending arrives")
             run()
-            preview = load(fr, [mine | {"country": "LU"}])["preview"]
+            preview = load(fr, [mine | {"country": "LU"}],
+                           "--answer", "accept = changes-wait")["preview"]
             equal(preview["totals"]["status"], {status: 1})
             equal(preview["rows"][0]["fields"]["country"], "BE")
             check("chapterd:" not in str(preview), preview)

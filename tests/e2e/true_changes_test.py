@@ -7,7 +7,8 @@ import time
 from api import api_of, equal
 from federation import check, main
 from questions_test import on_terminal
-from sheet_story import NEXT, THIS, WAITS, cases, ctl, kept, load, story, warnings, write
+from sheet_story import (NEXT, THIS, WAITS, at_its_time, cases, ctl, kept, load, story, warnings,
+                         write)
 from waiting_cells import accept, reject, waiting
 
 TREASURER = {"without": ["phone", "status"], "more": "Bank"}
@@ -215,7 +216,8 @@ def test_she_moves_after_an_answer_in_a_dry_run(c):
     c.sheet(city="Brest")
     rows = [{**row, "Flag": "unsubscribed" if at == 5 else ""}
             for at, row in enumerate(c.rows(city="Pau"))]
-    code, shown = on_terminal(["import", write(c.node, rows)], "own = Flag\n", node=c.node)
+    with at_its_time(c.node):
+        code, shown = on_terminal(["import", write(c.node, rows)], "own = Flag\n", node=c.node)
     check(code == 0, shown)
     load(c.node, rows)
     c.has(city="Pau")
