@@ -10,7 +10,7 @@ from dated import Dated
 from days_test import fill
 from federation import MENDED, check, main, wait_until
 from restores import alarm
-from sheet_story import NEXT, THIS, cases, load
+from sheet_story import ACCEPT, NEXT, THIS, cases, load
 
 
 @contextlib.contextmanager
@@ -348,6 +348,8 @@ def test_list_without_dates_is_told_of_hqs_end_date():
         hq.ctl("members", "remove", person, "--confirm")
         becomes(fr, member, hq_link="ended", status="lapsed", expires=THIS)
         equal([(x["code"], x["name"]) for x in load(fr, rows)["warnings"]],
+              [("edit-kept", "Ida Graf")])
+        equal([(x["code"], x["name"]) for x in load(fr, rows, *ACCEPT)["warnings"]],
               [("overdue", "Ida Graf")])
 
 
