@@ -12,7 +12,7 @@ from questions_test import on_terminal
 from workbook_test import DATE, STRUCK, cell, row, sheet, write_workbook, xlsx
 
 FAILED, REJECTS = 1, 4
-NAMES = ["Ann Abel", "Bob Ito", "Cid Roy", "Dee Fox", "Eve Lund", "Fay Moss", "Gus Hart", "Hal Iver"]
+NAMES = ["Ann Abel", "Bob Ito", "Cid Roy", "Dee Fox", "Eve Lund", "Fay Moss", "Gus Hart"]
 
 
 def address(name):
@@ -52,8 +52,8 @@ def test_a_question_holds_only_its_rows():
         holds(listed("Membership type", "Regular", Bob="Corporate"), "which-kind", 5, 1)
         holds(listed("Notes", "", Bob="died in May"), "remark", 5, 1)
         holds(listed("Newsletter", "no", Bob="zork"), "unknown-value", 5, 1)
-        holds(listed("Status,Date left", "active,", Bob="active,2020-01-31", Cid="active,2021-01-31"),
-              "columns-disagree", 4, 2)
+        holds(listed("Status,Date left", "active,", Bob="active,2020-01-31",
+                     Cid="active,2021-01-31"), "columns-disagree", 4, 2)
         for heading in "expires", "Paid until":
             holds(listed(heading + ",Role", "2090-12-31,Member", Bob=",Honorary Treasurer"),
                   "empty-cells", 5, 1)
@@ -78,7 +78,8 @@ def test_a_held_member_is_not_absent_and_can_unsubscribe():
             header = "Notes,Newsletter"
             give(f.hq, listed(header, ",yes"), "--apply", *options, exits=0)
             text = listed(header, ",yes", Bob="died in May,no")
-            result = give(f.hq, text.replace("Fay", "Former members,,,\nFay", 1), "--apply", *options)
+            headed = text.replace("Fay", "Former members,,,\nFay", 1)
+            result = give(f.hq, headed, "--apply", *options)
             equal((result["lapsed"], result["removed"], result["absent"]), (0, 0, 0))
             equal(list(stored(f.hq, "status").values()), ["active"] * 6)
             equal((stored(f.hq, "mail")["Bob"], stored(f.hq, "notes")["Bob"] or ""), ("no", ""))
@@ -144,7 +145,8 @@ def test_new_columns_of_a_source():
         f.hq.ctl("source", "set", server.link)
         runs(f.hq, added=6)
         header = "Status,Shirt size,Unsubscribed"
-        server.serve(listed(header, "active,M,no", Ann="active,L,yes", Bob="active,S,zork").encode())
+        server.serve(listed(header, "active,M,no", Ann="active,L,yes",
+                            Bob="active,S,zork").encode())
         runs(f.hq, status=REJECTS, rejected=1, left_out=[])
         equal((stored(f.hq, "mail")["Ann"], stored(f.hq, "Shirt size")["Ann"]), ("no", "L"))
 

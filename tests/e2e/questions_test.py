@@ -182,8 +182,8 @@ def test_a_sheet_is_remembered_for_the_same_sheets():
     def book(count, status="active"):
         path = os.path.join(shared[0].dir, "book.xlsx")
         sheets = [sheet(row("name", "email", "status", "tab"),
-                        row("Ann S%d" % i, "s%d@example.org" % i, status, "x"))
-                  for i in range(count)]
+                        row(name, "s%d@example.org" % i, status, "tab %d" % i))
+                  for i, name in enumerate(("Ann Sorel", "Bea Tran", "Cyd Ueda")[:count])]
         write_workbook(path, xlsx(*sheets))
         return path
 
@@ -257,8 +257,8 @@ def test_an_answer_stays_with_its_column():
         question, = questions("import", people(name, "status,newsletter", word + "," + word))
         check(question["column"] == "newsletter", question)
     applies(people("gone", "newsletter,deceased", "zork,no"), "no =")
-    check('"column":"deceased"' in ctl("--json", "import",
-                                       people("gone", "newsletter,deceased", "zork,zork"))[1], "asked")
+    out = ctl("--json", "import", people("gone", "newsletter,deceased", "zork,zork"))[1]
+    check([x["column"] for x in json.loads(out)["questions"]] == ["deceased"], out)
 
 
 def test_a_column_without_a_name_can_be_kept():
