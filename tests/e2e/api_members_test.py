@@ -96,7 +96,8 @@ def test_too_many_fields():
     with Federation() as f, api_of(f.hq) as api:
         member = api.expect(201, "PUT", BY + "1", ANA)["id"]
         for count in (126, 129, 3000):
-            many = {**ANA, "email": "many@example.org", **{"field %d" % n: "x" for n in range(count)}}
+            many = {**ANA, "email": "many@example.org",
+                    **{"field %d" % n: "x" for n in range(count)}}
             for request in (("PUT", BY + "1"), ("PUT", BY + "2"), ("POST", "/members"),
                             ("PATCH", "/members/" + member)):
                 refusal = api.expect(422, *request, many)

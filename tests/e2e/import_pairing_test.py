@@ -233,7 +233,8 @@ def test_a_person_is_not_entered_twice():
         except Failed as error:
             saved = str(error)
         check("already has this name" in saved, saved)
-        for more in (["name=Luc Roy"], ["name=Zoé Roy", "external_id=2"], ["name=Zoé Roy", "--again"]):
+        for more in (["name=Luc Roy"], ["name=Zoé Roy", "external_id=2"],
+                     ["name=Zoé Roy", "--again"]):
             f.hq.ctl(*add, *more)
         equal(len(f.hq.ask("members.list")["members"]), 4)
 

@@ -53,7 +53,7 @@ enum status match_row(struct import_members *members, const struct row_keys *key
                       const struct findings *findings,
                       struct match_verdict *out_verdict) MUST_CHECK;
 
-/* What the rest of the file shows about a row (pairing.h).  Later kinds outrank earlier ones. */
+/* What the rest of the file shows about a row (pairing.h).  A later kind wins. */
 enum pairing_kind {
     PAIRING_NONE,
     PAIRING_NEW,    /* everybody with the row's name or address is someone else */

@@ -135,10 +135,10 @@ struct group {
     uint64_t places[GROUP_MAX];
 };
 
-static enum status add_pair(struct neighbors *neighbors, uint64_t row, uint64_t other,
+static enum status add_pair(struct neighbors *neighbors, uint64_t from, uint64_t to,
                             enum bond bond)
 {
-    return sorter_add(neighbors->pairs, (struct sort_record){ row, other, bond });
+    return sorter_add(neighbors->pairs, (struct sort_record){ from, to, bond });
 }
 
 enum status neighbors_add_pair(struct neighbors *neighbors, uint64_t place, uint64_t number)

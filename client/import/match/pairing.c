@@ -45,17 +45,6 @@ struct search {
     struct stored_row one, other;
 };
 
-static void search_free(struct search **search)
-{
-    if (*search == NULL)
-        return;
-    neighbors_done(&(*search)->neighbors);
-    spool_done(&(*search)->rows);
-    spool_done(&(*search)->links);
-    json_decref((*search)->best);
-    free(*search);
-}
-
 static uint64_t map_get(const json_t *map, uint64_t key)
 {
     return (uint64_t)json_integer_value(json_object_getn(map, (const char *)&key, sizeof key));
@@ -361,22 +350,14 @@ static enum status pair_rows(struct search *search)
     return status == NOT_FOUND ? judge_links(search) : status;
 }
 
-enum exit_code pairing_find(struct import *import, pairing_match *match)
+static enum exit_code search_file(struct search *search)
 {
-    CLEANUP(search_free) struct search *search = NULL;
+    struct import *import = search->import;
     enum exit_code exit_code;
     enum status status;
 
-    json_decref(import->pairings);
-    import->pairings = NULL;
-    if (import->mode == PLAN_MIRROR || import->members.count == 0 ||
-        import->join.claimed == import->join.rows)
-        return EXIT_OK;
-    if ((search = calloc(1, sizeof *search)) == NULL ||
-        (search->best = json_object()) == NULL || (import->pairings = json_object()) == NULL)
+    if ((search->best = json_object()) == NULL || (import->pairings = json_object()) == NULL)
         return state_no_memory(import);
-    search->import = import;
-    search->match = match;
     if ((status = neighbors_init(&search->neighbors, &import->columns)) != OK ||
         (status = survey_members(search)) != OK ||
         (status = join_keep_findings(&import->join)) != OK)
@@ -388,6 +369,29 @@ enum exit_code pairing_find(struct import *import, pairing_match *match)
         (status = join_rewind(&import->join)) != OK)
         return state_spool_failed(import, status);
     return EXIT_OK;
+}
+
+enum exit_code pairing_find(struct import *import, pairing_match *match)
+{
+    json_decref(import->pairings);
+    import->pairings = NULL;
+    if (import->mode == PLAN_MIRROR || import->members.count == 0 ||
+        import->join.claimed == import->join.rows)
+        return EXIT_OK;
+    struct search *search = calloc(1, sizeof *search);
+
+    if (search == NULL)
+        return state_no_memory(import);
+    search->import = import;
+    search->match = match;
+    const enum exit_code exit_code = search_file(search);
+
+    neighbors_done(&search->neighbors);
+    spool_done(&search->rows);
+    spool_done(&search->links);
+    json_decref(search->best);
+    free(search);
+    return exit_code;
 }
 
 struct pairing pairing_of(const struct import *import, uint64_t line)
