@@ -221,6 +221,24 @@ static void test_an_answer_covers_only_what_the_preview_showed(void **)
     LOADS("active", NEXT, "Dinan", "", "");
 }
 
+static void test_an_answer_does_not_cover_a_member_added_since(void **)
+{
+    row.list = OTHER_LIST;
+    row.seen_ms = now_ms;
+    row.is_unseen = row.accepts_waiting = true;
+    LOADS("active", THIS, "Brest", "", "city:differs");
+}
+
+static void test_replacing_edits_asks_about_the_membership(void **)
+{
+    edit(CITY, "Brest");
+    edit(END, NEXT);
+    edit(STATUS, "suspended");
+    row.replaces_edits = true;
+    LOADS("active", THIS, "Nantes", "", "status:earlier-value expires:earlier-value");
+    assert_string_equal(member[CITY], "Nantes");
+}
+
 static void test_equal_values_have_other_hashes_under_another_salt(void **)
 {
     row.list = OTHER_LIST;
@@ -279,6 +297,8 @@ int main(void)
         cmocka_unit_test_setup(test_an_export_with_its_time, begin),
         cmocka_unit_test_setup(test_an_export_without_its_time, begin),
         cmocka_unit_test_setup(test_an_answer_covers_only_what_the_preview_showed, begin),
+        cmocka_unit_test_setup(test_an_answer_does_not_cover_a_member_added_since, begin),
+        cmocka_unit_test_setup(test_replacing_edits_asks_about_the_membership, begin),
         cmocka_unit_test_setup(test_equal_values_have_other_hashes_under_another_salt, begin),
         cmocka_unit_test_setup(test_a_note_forgets_its_oldest_list, begin),
         cmocka_unit_test(test_any_bytes_are_a_note),

@@ -60,8 +60,8 @@ void cells_begin(struct import *import)
     row->file = slice_of_text(is_source ? "source" : slash == NULL ? import->path : slash + 1);
     row->is_short = !is_source && values_row_count(import->row_values) * 2 < active - sent;
     row->is_roll = import->lapse;
-    row->accepts_kept = settings->replaces_edits ||
-                        questions_accepted(&import->questions, import->map, REVERTS_EDIT);
+    row->replaces_edits = settings->replaces_edits;
+    row->accepts_kept = questions_accepted(&import->questions, import->map, REVERTS_EDIT);
     row->accepts_waiting =
         row->accepts_kept || questions_accepted(&import->questions, import->map, CHANGES_WAIT);
 }
@@ -215,6 +215,11 @@ static int64_t updated_s(const struct import *import, const struct csv_row *row)
                : recency_seconds(columns_cell(row, updated), DATES_UNDECIDED);
 }
 
+static int64_t member_updated_s(const struct import_member *member)
+{
+    return recency_seconds(existing_text(member, "updated"), DATES_UNDECIDED);
+}
+
 static void read_note(struct import *import, const struct csv_row *row,
                       const struct import_member *member)
 {
@@ -227,6 +232,9 @@ static void read_note(struct import *import, const struct csv_row *row,
     cells->row.number = row->line;
     cells->row.recovered = member->recovered;
     cells->row.is_linked = member->layered;
+    cells->row.is_unseen = cells->row.seen_ms != 0 &&
+                           cells->note.count + cells->note.former_count == 0 &&
+                           member_updated_s(member) >= (int64_t)(cells->row.seen_ms / 1000);
     cells->row.exports_since_ms = cells->exports_since_ms;
     if (read_s <= 0)
         return;
@@ -239,7 +247,7 @@ static void read_note(struct import *import, const struct csv_row *row,
     cells->row.saved_s = (uint32_t)read_s;
     cells->row.is_current =
         cells->row.read_ms > base_changed_ms(&cells->note, SLICE_NONE) &&
-        read_s >= recency_seconds(existing_text(member, "updated"), DATES_UNDECIDED);
+        read_s >= member_updated_s(member);
 }
 
 void cells_prepare(struct import *import, const struct csv_row *row,
