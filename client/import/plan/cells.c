@@ -245,9 +245,8 @@ static void read_note(struct import *import, const struct csv_row *row,
     }
     cells->row.read_ms = (uint64_t)read_s * 1000;
     cells->row.saved_s = (uint32_t)read_s;
-    cells->row.is_current =
-        cells->row.read_ms > base_changed_ms(&cells->note, SLICE_NONE) &&
-        read_s >= member_updated_s(member);
+    cells->row.is_current = cells->row.read_ms > base_changed_ms(&cells->note, SLICE_NONE) &&
+                            read_s >= member_updated_s(member);
 }
 
 void cells_prepare(struct import *import, const struct csv_row *row,
