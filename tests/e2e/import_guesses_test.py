@@ -124,7 +124,8 @@ def test_without_a_membership_year(c):
         result = look(c, sheet(c, "Montant", *cells * 6))
         equal((asked(result), result.get("rejected", 12)), ([("no-end",)], held))
     rows = sheet(c, "Montant", "25", "")
-    check({"has_paid = entry in Montant", UNTIL, "paid_until = none"} <= set(offered(result)), result)
+    check({"has_paid = entry in Montant", UNTIL, "paid_until = none"} <= set(offered(result)),
+          result)
     result = look(c, rows, "has_paid = entry in Montant", UNTIL)
     equal([planned(result, x["Name"]) for x in rows[:2]], [PAID, UNPAID])
     equal(asked(look(c, rows, "paid_until = 2030-12-31")), [("no-end",)])

@@ -72,7 +72,7 @@ def test_each_choice_says_what_it_does(c):
                  "owed: 4 of 12")
     check_choice(rows(c, "Saldo", ("€-10.00", "25", "(5)")), "has_paid = no entry in Saldo",
                  "owed: 8 of 12")
-    check("has_paid = entry in Kasse" in choices(look(c, rows(c, "Kasse", ("25 cash", "", "")))),
+    check("has_paid = entry in Amount" in choices(look(c, rows(c, "Amount", ("25 cash", "", "")))),
           "a column whose cells all need a question")
     check_choice([{**{f"Room {i}": f"{i + 10}" for i in range(20)}, **x} for x in rows(c, "Kasse")],
                  "has_paid = entry in Kasse", "paid: 4 of 12")

@@ -15,7 +15,7 @@ void lone_names_check(struct lone_names *names, struct import *import, uint64_t 
 
     if (import->plan.action != PLAN_ADD || section->line != line || !section->lone)
         return;
-    /* Nobody follows a row at the end, so it is no heading unless the list has such headings. */
+    /* A row that nobody follows is no heading, unless the list has such headings. */
     if (line > sections->last_full && names->held == 0)
         return;
     if (names->held < QUESTION_SAMPLES_MAX)
