@@ -47,7 +47,7 @@ enum status reviews_forget_erased(struct node *node, size_t max,
                                   uint8_t after[ID_SIZE]) MUST_CHECK;
 /* Delete the rows of an import that was undone. */
 enum status reviews_forget_import(struct node *node, uint64_t number) MUST_CHECK;
-/* Delete the rows that are older than HISTORY_DAYS.  A member's cells wait for good. */
+/* Delete the rows that are older than HISTORY_DAYS.  A member's cells do not expire. */
 enum status reviews_forget_old(struct node *node) MUST_CHECK;
 
 #endif
