@@ -8,12 +8,12 @@ static const struct {
     [WAIT_NONE] = { "", "" },
     [WAIT_UNKNOWN] = { "differs", "nothing shows which of the two values is newer" },
     [WAIT_FORMER] = { "earlier-value", "the list brings back an earlier value" },
-    [WAIT_BOTH] = { "both-changed", "the list and the member have both changed" },
+    [WAIT_BOTH] = { "both-changed", "the value was changed both in the list and here" },
     [WAIT_EMPTIED] = { "emptied", "the cell was emptied" },
     [WAIT_RETURNS] = { "returns", "the list brings back someone who has left or is suspended" },
     [WAIT_SHORTENS] = { "shortens", "the list takes paid time away" },
     [WAIT_PAID] = { "still-paid", "the membership has ended, but the list has it as paid" },
-    [WAIT_SUBSCRIBES] = { "subscribes", "the list subscribes someone who had refused mail" },
+    [WAIT_SUBSCRIBES] = { "subscribes", "the list subscribes someone who had unsubscribed" },
 };
 
 enum wait_reason wait_reason_of_rank(size_t rank)

@@ -85,7 +85,7 @@ static enum exit_code reload(struct session *session, const json_t *review, json
 static enum exit_code ask_cells(struct session *session, struct dialog *dialog,
                                 const json_t *review)
 {
-    static const struct choice choices[] = { { "accept", N_("Take the list's value") },
+    static const struct choice choices[] = { { "accept", N_("Use the list's value") },
                                              { "reject", N_("Keep the stored value") } };
     const json_t *cells = json_object_get(review, "cells");
     enum exit_code code = EXIT_OK;
@@ -136,7 +136,7 @@ static enum exit_code ask_row(struct session *session, json_t *review, void *con
 
 static const char *prompt_group(struct dialog *dialog, const json_t *first)
 {
-    static const struct choice cells[] = { { "accept", N_("Take all values of the list") },
+    static const struct choice cells[] = { { "accept", N_("Use all values of the list") },
                                            { "reject", N_("Keep all stored values") },
                                            { EACH, N_("Decide cell by cell") } };
     static const struct choice people[] = { { EACH, N_("Decide row by row") },

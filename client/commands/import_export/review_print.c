@@ -181,7 +181,7 @@ void review_print_commands(const struct options *options, const json_t *group)
                      strcmp(code, "unmatched") == 0 ? "new|skip" : "same|new|skip");
         return;
     }
-    print_advice("", "To take the list's values, run: %s import review %s accept",
+    print_advice("", "To use the list's values, run: %s import review %s accept",
                  options->program, code);
     print_advice("", "To keep the stored values, run: %s import review %s reject",
                  options->program, code);

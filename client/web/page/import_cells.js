@@ -31,16 +31,16 @@ export function drawHeld(list, { held_cells: cells, held_cell_count: count }) {
                    hint: _("The rest of each row is imported. Afterwards, you choose which value is right.") },
                  [...cellColumns, [_("Reason"), (cell) => sayWhyWaits(cell.reason), "long"]], cells, count),
         (list.choices.accept || (isOffered && !list.choices.replace)) &&
-            drawBox(list, "accept", _("The list is right: import the doubtful cells without a review")),
+            drawBox(list, "accept", _("The list is right: import the waiting cells without a review")),
         count > 0 && (list.choices.accept || list.choices.replace) && el("p", { class: "hint" },
-            _("A new subscription always waits, and so does a value that was changed here after you opened the preview.")),
+            _("A cell still waits if it subscribes someone again, or if its value was changed here after you opened the preview.")),
     ];
 }
 
 /* A sheet that never catches up has hundreds of these, so they are folded. */
 export function drawKept(list, picture) {
     const { kept } = picture;
-    const box = drawBox(list, "replace", _("Import the unchanged and the doubtful cells too, and undo the changes made here"));
+    const box = drawBox(list, "replace", _("Import the unchanged and the waiting cells too, and undo the changes made here"));
     const title = counted(n_("{count} cell differs, but has not changed in your list. The stored value stays.",
                              "{count} cells differ, but have not changed in your list. The stored values stay.", kept), kept);
 

@@ -4,7 +4,7 @@ import { _ } from "./language.js";
 
 /* The most serious reason comes first. */
 export const waitReasons = new Map([
-    ["subscribes", _("The list subscribes someone who had refused mailings.")],
+    ["subscribes", _("The list subscribes someone who had unsubscribed.")],
     ["returns", _("The list brings back someone who has left or is suspended.")],
     ["shortens", _("The list takes paid time away.")],
     ["still-paid", _("The membership has ended here, but the list still has it as paid.")],
