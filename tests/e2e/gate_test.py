@@ -221,7 +221,8 @@ def test_older_facts():
                                {"If-Match": saved.headers["ETag"]})), ["ends-earlier"])
         hq.ctl("import", "review", "all", "reject")
         fresh = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 2))
-        check("ends-earlier" in codes(imported(hq, [person(ANN, id=ann, updated=fresh, **old)])), "")
+        result = imported(hq, [person(ANN, id=ann, updated=fresh, **old)])
+        check("ends-earlier" in codes(result), result)
         equal(by_name(hq, "expires")[0], (ANN, PAST))
 
 

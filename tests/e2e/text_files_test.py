@@ -3,6 +3,7 @@
 
 import gzip
 import json
+import itertools
 import os
 
 from federation import Federation, check, main
@@ -39,15 +40,17 @@ class Desk:
 
 def encodings(desk):
     """The rejects file is in the same encoding, and the standard's name means Excel's superset."""
+    years = itertools.count(2010)
     for codec, name, good, bad in (("cp932", "Shift_JIS", "髙橋 健", "山﨑 能子"),
                                    ("cp949", "EUC-KR", "김민준", "박똠방"),
                                    ("gbk", "GB2312", "王建国", "朱镕华"),
                                    ("cp950", "Big5", "陳志明", "許功碁"),
                                    ("cp874", "TIS-620", "สมชาย ใจดี", "มาลี – ทองดี"),
                                    ("iso2022_jp", "ISO-2022-JP", "中村 翔太", "小林 陽子")):
-        text = "name,joined\r\n%s,2020-01-02\r\n%s,2020-02-30\r\n" % (good, bad)
+        year = next(years)  # with the same date, a new row might be a renamed member
+        text = "name,joined\r\n%s,%d-01-02\r\n%s,%d-02-30\r\n" % (good, year, bad, year)
         desk.give("a.csv", text.encode(codec), REJECTS, "--apply")
-        repaired = desk.read("a.rejects.csv").replace(b"2020-02-30", b"2020-02-03")
+        repaired = desk.read("a.rejects.csv").replace(b"-02-30", b"-02-03")
         desk.give("b.csv", repaired, OK, "--apply", "--encoding", name)
         desk.has(good, bad)
     # Parts of these names are valid UTF-8.
