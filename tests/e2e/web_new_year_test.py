@@ -109,8 +109,8 @@ def import_luxembourg(browser: Browser) -> None:
     """All categories are members, so the page asks for the column and then for its words."""
     drop_list(browser, LUXEMBOURG)
     browser.press("Category, such as")
-    browser.sees(".detail", "Nothing is imported until you answer")
-    browser.sees(".sums", "16 rows need an answer")
+    browser.sees(".question select[aria-label=Campus]")
+    browser.sees(".lead", "Nothing is imported until you answer")
     for category, answer in ("Regular", "No class"), ("Campus", "student"):
         browser.press(answer, ".question select[aria-label=%s] option" % category)
     browser.press("Use these answers")

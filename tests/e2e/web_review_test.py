@@ -29,7 +29,8 @@ def check_cells(node, browser, ids):
     node.ctl("members", "edit", ids["Ann"], "city=Lille")
     node.ctl("members", "edit", ids["Bob"], "city=Brest")
     node.add(name="Hal Ott", email="hal@example.org")
-    browser.drop("club.csv", list_of(Ann="Nice,,2060-12-31") + b"Hal Ott,ott@example.org,Pau,,2060-12-31\n")
+    browser.drop("club.csv",
+                 list_of(Ann="Nice,,2060-12-31") + b"Hal Ott,ott@example.org,Pau,,2060-12-31\n")
     browser.sees(".held h2", "2 cells will wait")
     browser.sees(".held tr", "changed both in the list and here")
     browser.sees("details.kept:not([open])", "1 cell differs")
@@ -42,7 +43,7 @@ def check_cells(node, browser, ids):
     browser.sees(".side.accept", "club.csv · Row 2")
     browser.sees(".side.accept", "(empty)")
     check("Edited by" in browser.sees(".side.reject", "Lille").text, "the edit is not named")
-    check("Import of club.csv" in browser.sees(".side.reject", "0123").text, "the file is not named")
+    check("Import of club.csv" in browser.sees(".side.reject", "0123").text, "no file is named")
     browser.fits("review-receipt")
     browser.sees("button[aria-label^='\u2068Use this'][aria-label*=Nice]").send_keys("\n")
     wait_until(lambda: len(browser.all(".cell")) == 1, 60, "one cell is left")

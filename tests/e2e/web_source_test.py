@@ -181,7 +181,7 @@ def test_a_stopped_source():
         browser.open("status")
         browser.sees(".alarms li", "left out 1 row")
         browser.press("Show the scheduled import", ".alarms a")
-        check("12" in browser.sees(".source .rejected tbody tr", "has no @").text, "the row's number")
+        check("12" in browser.sees(".source .rejected tr", "has no @").text, "the row's number")
         browser.fits("source-rejected")
         check_a_mirror(node, server, browser)
 

@@ -248,13 +248,16 @@ def test_lists():
             code, picture = page.send_list(text, dates="dmy")
             rows = {row["action"]: row for row in picture["rows"]}
             check(set(rows) == {"add", "change", "ask", "reject"}, picture["rows"])
-            check({"field": "city", "old": "Cork", "new": "Dublin"} in rows["change"]["fields"], rows)
+            check([(x["field"], x["here"], x["file"]) for x in picture["held_cells"]] ==
+                  [("city", "Cork", "Dublin")], picture["held_cells"])
             check(rows["change"]["id"] == known and "no @" in rows["reject"]["reason"], rows)
             check(f.hq.ask("counts")["memberships"] == 2, "nothing changes before it is wanted")
             code, rejects = page.send_list(text, dates="dmy", rejects=True)
             check("nowhere" in rejects.decode("cp1252"), rejects)
-            code, picture = page.send_list(text, dates="dmy", apply=True)
+            code, picture = page.send_list(text, dates="dmy", apply=True,
+                                           answers=["accept = changes-wait"])
             check((code, picture["added"], picture["changed"]) == (200, 1, 1), picture)
+            check(f.hq.ask("members.get", id=known)["member"]["city"] == "Dublin", "accepted")
             review, = page.ask("review.list")[1]["reviews"]
             check(review["fields"]["email"] == "other@example.org", review)
             check(page.ask("review.answer", id=review["id"], answer="skip")[0] == 200, "answered")
