@@ -233,6 +233,8 @@ COMMANDS = [
     ("import-review-unknown", "fr", ["import", "review", IDS[0], "same"], 1),
     ("import-review-wrong", "fr", ["import", "review", IDS[0], "perhaps"], 2),
     ("import-review-all", "fr", ["import", "review", "all", "skip"], 0),
+    ("import-review-no-group", "fr", ["import", "review", "other.csv", "reject"], 2),
+    ("import-review-group", "fr", ["import", "review", "differs", "reject"], 0),
     ("import-no-file", "fr", ["import", "/nowhere/members.csv"], 1),
     ("import-no-file-json", "fr", ["--json", "import", "/nowhere/members.csv"], 1),
     # who belongs
@@ -377,6 +379,7 @@ WORDS = [
     (r"127\.0\.0\.1:\d+", "ADDRESS"),
     (r"/[^ \"]*chapterd-e2e-[^/ \"]+", "DIR"),
     (r"\b20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", "TIME"),
+    (r"(, row \d+,|, set by uid \d+) on 20\d\d-\d\d-\d\d", r"\1 on DATE"),  # import review
     (r'(token=|"token":")[A-Za-z0-9_-]{43}(?![A-Za-z0-9_-])', r"\1TOKEN"),
     (r"chapterd1\.[A-Za-z0-9_-]+", "TOKEN"),
     (r"(\"(?:fetched_bytes|(?:(?:heard|fresh|since|last_seen|uptime)_)?seconds)\": ?)-?[0-9.e+-]+",
@@ -447,7 +450,7 @@ def members():
     return [{"op": "put", "id": IDS[i], "fields": p} for i, p in enumerate(people)]
 
 
-# One is changed, one is the same, one is new, two are rejected.
+# One is changed, one has a cell that waits, one is new, two are rejected.
 SPREADSHEET = """id;Name;E-Mail;Email;country;T Shirt
 %s;Zoé Durand;;zoe@example.fr;be;=L
 ;محمد علي;;M.Ali@example.org;TN;
