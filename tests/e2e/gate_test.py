@@ -201,6 +201,8 @@ def test_older_facts():
         hq.ctl("members", "edit", ann, "expires=" + LATE)
         told = hq.ctl("import", "undo", str(reactivation), check=False)[1]
         check("has renewed since" in told, told)
+        for end in PAST, LATE:  # so that a row with her id can be an old export
+            hq.ctl("members", "edit", ann, "expires=" + end)
         old = {"status": "lapsed", "expires": PAST}
         for row in (person(ANN, 1, **old), person(ANN, id=ann, **old),
                     person(ANN, status="lapsed"), person(ANN, status="left", expires=PAST)):
@@ -316,6 +318,7 @@ def test_a_list_with_a_merged_life_member():
         imported(hq, rows)
         hq.ctl("members", "merge", *(member for _, member in by_name(hq, "id")))
         imported(hq, rows, age_s=-2)
+        accept(hq, member_class="senior")  # the merge has kept the other record's class
         equal([(m["member_class"], m.get("expires")) for m in own_members(hq)], [("senior", None)])
         code, text, _ = hq.ctl("export", "--diff", save(hq, rows), check=False)
         check(code == 0, text)

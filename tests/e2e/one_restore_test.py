@@ -140,7 +140,8 @@ def test_hq_reads_its_people_back():
             check(asked[0] == 1 and "accept = restored-nameless " in asked[1] + asked[2], asked)
             hq.ctl("members", "edit", alone, "name=Zoe Petit")
         hq.ctl("members", "remove", alone)
-        hq.ctl("import", path, "--apply")
+        check(hq.ctl("import", path, "--apply", check=False)[0] == 4, "she was removed by hand")
+        hq.ctl("import", "review", "all", "new")
         check(hq.ask("counts")["members"] == 4, members(hq))
 
 
