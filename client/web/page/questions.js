@@ -133,7 +133,6 @@ export function drawQuestions(list, picture) {
 const valueMeanings = { yes: _("Yes"), no: _("No"), no_mail: _("Unsubscribed"), empty: _("no effect"),
                         pays: _("Has to pay"), exempt: _("Counts without paying"),
                         no_payments: _("Does not say who has paid"),
-                        exempt: _("They count without paying"), pays: _("They have to pay"),
                         member_class: _("Class"), applies_to: _("Chapters applied to") };
 const settings = { dates: _("Dates"), calendar: _("Calendar"), names: _("Names with a comma"), sheet: _("Sheet"),
                    encoding: _("Character encoding"), header_row: _("Row with the headings"),
