@@ -492,7 +492,8 @@ def run(f, name, where, words, expected, stdin=None):
     """Runs it; what is wrong with it, or None."""
     code, out, err = f.nodes[where].ctl(*arguments_of(f, words), check=False, stdin=stdin)
     if "BOOK" in words:
-        out += "".join(" | ".join(row) + "\n" for row in read_cells(os.path.join(f.dir, "out.xlsx")))
+        rows = read_cells(os.path.join(f.dir, "out.xlsx"))
+        out += "".join(" | ".join(row) + "\n" for row in rows)
     text = "$ chapterctl %s\n%s%sexit %d\n" % (" ".join(words), out,
                                                "stderr: " + err if err else "", code)
     difference = compare(name, normalise(text))
