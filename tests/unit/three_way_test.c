@@ -183,6 +183,30 @@ static void test_a_list_that_never_said_no_asks_nothing(void **)
     assert_string_equal(member[MAIL], "no");
 }
 
+static void test_only_its_own_list_ends_a_life_membership(void **)
+{
+    LOADS("active", "life", "Nantes", "", "");
+    row.list = OTHER_LIST;
+    LOADS("lapsed", "2030-12-31", "Nantes", "", "status:kept expires:kept");
+    row.list = SHEET;
+    LOADS("active", "2030-12-31", "Nantes", "", "expires:shortens");
+    LOADS("active", NEXT, "Nantes", "", "");
+    assert_string_equal(member[END], NEXT);
+}
+
+static void test_an_old_export_does_not_undo_a_subscription(void **)
+{
+    edit(MAIL, "no");
+    row.list = OTHER_LIST;
+    row.is_export = true;
+    row.read_ms = now_ms + 1;
+    edit(MAIL, "");
+    LOADS("active", THIS, "Nantes", "no", "mail:kept");
+    row.list++;
+    row.read_ms = 0;
+    LOADS("active", THIS, "Nantes", "no", "mail:earlier-value");
+}
+
 static void test_an_export_with_its_time(void **)
 {
     edit(CITY, "Brest");
@@ -294,6 +318,8 @@ int main(void)
         cmocka_unit_test_setup(test_a_cell_that_is_emptied_after_an_edit_waits, begin),
         cmocka_unit_test_setup(test_consent, begin),
         cmocka_unit_test_setup(test_a_list_that_never_said_no_asks_nothing, begin),
+        cmocka_unit_test_setup(test_only_its_own_list_ends_a_life_membership, begin),
+        cmocka_unit_test_setup(test_an_old_export_does_not_undo_a_subscription, begin),
         cmocka_unit_test_setup(test_an_export_with_its_time, begin),
         cmocka_unit_test_setup(test_an_export_without_its_time, begin),
         cmocka_unit_test_setup(test_an_answer_covers_only_what_the_preview_showed, begin),

@@ -41,7 +41,9 @@ static json_t *origin_of(const json_t *by)
 
 void review_print_cell(const json_t *review, const json_t *cell)
 {
-    json_auto_t *listed = quoted(json_text(cell, "listed"));
+    /* Any consent is stored as no value. */
+    const bool subscribes = json_has_text(cell, "reason", wait_reason_code(WAIT_SUBSCRIBES));
+    json_auto_t *listed = quoted(subscribes ? "yes" : json_text(cell, "listed"));
     json_auto_t *stored = quoted(json_text(cell, "stored"));
     json_auto_t *origin = origin_of(json_object_get(cell, "stored_by"));
 

@@ -298,7 +298,7 @@ COMMAND(source_run, "source", "run",
         "import the source now", WORDS(0, 0),
         "Fetches the list, and imports it if it has changed. The import stops and raises\n"
         "an alarm if the list looks wrong. The exit status is then 1, or 4 if only some\n"
-        "rows were rejected.\n"
+        "rows were rejected or wait for review.\n"
         "\n"
         "  --dry-run       show what would change, and change nothing\n"
         "  --accept CAUSE  go on despite this reason to stop; can be repeated\n"

@@ -238,7 +238,8 @@ enum exit_code source_print_run(const struct options *options, const struct sour
             print_success(options, run);
     }
     if (run->stop == STOP_NONE)
-        return run->pass.counts.rejected > 0 ? EXIT_DIFFERENCES : EXIT_OK;
+        return run->pass.counts.rejected + run->pass.counts.waiting > 0 ? EXIT_DIFFERENCES
+                                                                        : EXIT_OK;
     report_stop(options, run);
     return EXIT_FAILED;
 }

@@ -57,7 +57,9 @@ static void tell(struct import *import, uint64_t line, size_t at)
         (field->verdict < CELL_KEPT && !is_newly_empty(&import->cells, field)))
         return;
     const char *label = heading_of(import, column, buffer);
-    const struct notice_cell cell = { import->columns.column[column].name, field->value,
+    const bool subscribes = field->verdict == CELL_WAITS && field->reason == WAIT_SUBSCRIBES;
+    const struct notice_cell cell = { import->columns.column[column].name,
+                                      subscribes ? slice_of_text("yes") : field->value,
                                       field->after };
 
     import->counts.warnings += field->verdict != CELL_IDLE;
