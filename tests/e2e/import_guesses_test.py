@@ -202,5 +202,12 @@ def test_columns_and_rows(c):
         equal(load(c.node, [*rows, rows[0]])["added"], added)
 
 
+@story
+def test_a_namesake_in_a_file_of_strangers(c):
+    row = {"Name": "Wang Wei", "E-mail": "wei@example.org", "City": "Beijing", "Expires": THIS}
+    load(c.node, [row])
+    equal(load(c.node, [{**row, "E-mail": "wang@example.org"}], exits=4)["changed"], 0)
+
+
 if __name__ == "__main__":
     main(*cases(globals()))

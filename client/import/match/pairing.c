@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "client/import/match/compare.h"
 #include "client/import/match/neighbors.h"
@@ -247,6 +248,9 @@ static enum status link_member(struct search *search, const struct neighbor *nei
                                .own_cells = neighbor->bonds[BOND_CELL] };
 
     link->succession = compare_with_lost(&keys, &member, &one, &loss);
+    /* Without any known row, the file may be another group's, with a namesake. */
+    if (import->join.claimed == 0 && one.other_email && one.likeness.certain == 0)
+        link->succession = MIN(link->succession, SUCCESSION_DOUBT);
     return OK;
 }
 
