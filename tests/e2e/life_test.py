@@ -291,10 +291,10 @@ def test_a_list_corrects_itself(c):
 def test_the_former_date_is_kept_out(c):
     c.sheet()
     c.edit("expires=life")
-    equal(kept(c.sheet()), [(2, "expires", THIS, "life")])
-    has_life(c)
-    c.sheet(*ACCEPT)
-    has_no_life(c, expires=THIS)
+    for options in (), ACCEPT:
+        result = c.sheet(*options)
+        equal((warnings(result), kept(result)), (["life-kept"], []))
+        has_life(c)
 
 
 @story

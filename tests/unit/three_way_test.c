@@ -164,6 +164,26 @@ static void test_a_cell_that_is_emptied_after_an_edit_waits(void **)
     LOADS("active", THIS, "", "", "city:emptied");
 }
 
+static void test_repeating_a_cell_does_not_answer_it(void **)
+{
+    row.is_put = true;
+    LOADS("active", THIS, "Brest", "", "");
+    LOADS("active", THIS, "Nantes", "", "city:earlier-value");
+    note.former_count = 0; /* as after a merge */
+    LOADS("active", THIS, "Nantes", "", "city:earlier-value");
+}
+
+static void test_a_refusal_that_is_deleted_from_an_export_waits(void **)
+{
+    row.list = OTHER_LIST;
+    row.is_export = true;
+    row.exports_since_ms = now_ms + 1;
+    edit(MAIL, "no");
+    LOADS("active", THIS, "Nantes", "", "");
+    row.exports_since_ms = now_ms + 1;
+    LOADS("active", THIS, "Nantes", "", "mail:subscribes");
+}
+
 static void test_consent(void **)
 {
     LOADS("active", THIS, "Nantes", "no", "");
@@ -316,6 +336,8 @@ int main(void)
         cmocka_unit_test_setup(test_an_old_copy_does_not_take_back_a_lapsed_members_resignation,
                                begin),
         cmocka_unit_test_setup(test_a_cell_that_is_emptied_after_an_edit_waits, begin),
+        cmocka_unit_test_setup(test_repeating_a_cell_does_not_answer_it, begin),
+        cmocka_unit_test_setup(test_a_refusal_that_is_deleted_from_an_export_waits, begin),
         cmocka_unit_test_setup(test_consent, begin),
         cmocka_unit_test_setup(test_a_list_that_never_said_no_asks_nothing, begin),
         cmocka_unit_test_setup(test_only_its_own_list_ends_a_life_membership, begin),

@@ -13,7 +13,6 @@
 #include "client/import/plan/row_dates.h"
 #include "client/import/settings.h"
 #include "proto/base/array.h"
-#include "proto/members/life.h"
 
 /* Return the heading as the file has it.  A field made from several columns has none. */
 static const char *heading_of(const struct import *import, size_t column,
@@ -44,7 +43,8 @@ static bool is_newly_empty(const struct import_cells *cells,
     if (!field->emptied)
         return false;
     return cell != NULL ? cell->said != three_way_said(cell->salt, field)
-                        : cells->row.is_export;
+                        : cells->row.is_export &&
+                              base_replaced_ms(&cells->note, field->name, SLICE_NONE) == 0;
 }
 
 static void tell(struct import *import, uint64_t line, size_t at)
@@ -61,11 +61,14 @@ static void tell(struct import *import, uint64_t line, size_t at)
     const struct notice_cell cell = { import->columns.column[column].name,
                                       subscribes ? slice_of_text("yes") : field->value,
                                       field->after };
+    const bool for_life = three_way_keeps_life(&import->cells.row, field);
 
+    if (for_life && at == THREE_WAY_STATUS)
+        return; /* the end date has the notice */
     import->counts.warnings += field->verdict != CELL_IDLE;
-    import->counts.kept += field->verdict == CELL_KEPT;
-    if (field->verdict == CELL_KEPT && at == THREE_WAY_END && life_is(field->stored))
-        notices_add_cell(&import->notices, line, label, LIFE_KEPT, &cell, LIFE_KEPT_TEXT);
+    import->counts.kept += field->verdict == CELL_KEPT && !for_life;
+    if (for_life)
+        notices_add(&import->notices, line, label, LIFE_KEPT, LIFE_KEPT_TEXT);
     else if (field->verdict == CELL_KEPT)
         notices_add_cell(&import->notices, line, label, code_of(field, at), &cell,
                          "%s has not changed in the list, and stays \"%.*s\". The row gives "

@@ -9,7 +9,7 @@ import { drawValue } from "./member_fields.js";
 import { drawRows, lineColumn, nameColumn } from "./understood.js";
 import { sayWhyWaits } from "./wait_reasons.js";
 
-export const isKeptCell = (notice) => "field" in notice && notice.code !== "life-kept";
+export const isKeptCell = (notice) => "field" in notice;
 
 const cellColumns = [nameColumn, lineColumn, [_("Field"), (cell) => el("bdi", {}, fieldName(cell.field))],
                      [_("In the list"), (cell) => drawValue(cell.field, cell.file)],
