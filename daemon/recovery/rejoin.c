@@ -6,6 +6,7 @@
  * records/apply.c. */
 #include "daemon/recovery/rejoin.h"
 #include "daemon/core/census.h"
+#include "daemon/gate/base_notes.h"
 #include "daemon/gate/gate.h"
 #include "daemon/gate/origin.h"
 #include "daemon/gate/uncertain.h"
@@ -95,7 +96,7 @@ static enum status note_trail(struct store_txn *txn, uint64_t seq)
 static enum status note_missed(struct node *node, const struct change *change)
 {
     struct store_txn *txn = &node->turn->txn;
-    const enum status status = lapse_recover(node, change);
+    enum status status = lapse_recover(node, change);
     struct slice local;
 
     if (status == OK && !node->self->is_hq &&
@@ -103,6 +104,7 @@ static enum status note_missed(struct node *node, const struct change *change)
         return note_trail(txn, change->seq);
     if (status != OK || change->type != RECORD_MEMBER ||
         value_is_removal(change->value[TIER_FEDERATION]) ||
+        (status = base_notes_add_gap(txn, change->id)) != OK ||
         origin_get(txn, change->id) != ORIGIN_UNNOTED ||
         store_get_private(txn, change->id, &local) == OK)
         return status;

@@ -15,8 +15,8 @@ from former import former_programs, releases_before_last, restart
 from list_server import ListServer, alarms, list_of, people, runs
 from page_server import page_of
 from restores import alarm, go_back, recover, save
-from sheet_story import (ACCEPT, NEXT, THIS, WAITS, at_its_time, cases, chapter, ctl, kept, load,
-                         story, warnings, write)
+from sheet_story import (ACCEPT, NEXT, THIS, WAITS, at_its_time, cases, chapter, ctl, dated_export,
+                         kept, load, story, warnings, write)
 from short_list_test import relayed
 from waiting_cells import accept, reject, waiting
 
@@ -382,6 +382,58 @@ def test_a_restore_brings_back_no_note_of_an_erased_person():
         f.hurry_until(lambda: not f.files_contain("fr", note + other), MENDED, "the note goes")
         del c.people[1]
         equal(kept(c.sheet()), [(2, "city", "Nantes", "Lille")])
+
+
+def test_an_old_export_after_a_restore():
+    with chapter("fr") as c:
+        c.sheet()
+        save(c.node)
+        c.node.federation.pass_to("2031-03-10 12:05")
+        plain, workbook = c.export(), dated_export(c)
+        c.edit("status=left", "email=new@example.org")
+        c.node.federation.hq_has_all()
+        go_back(c.node)
+        recover(c.node)
+        for rows in plain, workbook:
+            load(c.node, rows, exits=4)
+            c.has(status="left", email="new@example.org")
+
+
+@story
+def test_a_workbook_that_is_imported_again(c):
+    c.sheet()
+    c.node.federation.pass_to("2031-03-11 12:00")
+    rows = dated_export(c, expires=PAST)
+    load(c.node, rows)
+    c.edit("expires=" + THIS)
+    load(c.node, rows, exits=4)
+    c.has(status="active", expires=THIS)
+
+
+@story
+def test_dropping_last_years_column_ends_no_renewal(c):
+    def rows(*years):
+        return [{"Name": x["name"], "E-mail": x["email"],
+                 **{"Paid %d" % year: "25" * (at > 0 or year == 2030) for year in years}}
+                for at, x in enumerate(c.people)]
+
+    load(c.node, rows(2030, 2031), "--answer", "paid = Paid 2030")
+    c.id = next(x["id"] for x in c.members() if x["name"] == c.name)
+    c.renew()
+    load(c.node, rows(2030, 2031))
+    ctl(c.node, "import", write(c.node, rows(2031)), "--apply", check=False)
+    equal(waiting(c.node), [{"expires": None, "status": "lapsed"}])
+    c.has(status="active", expires=NEXT)
+
+
+@story
+def test_a_new_header_takes_over_the_waiting_cells(c):
+    c.sheet(mail="no")
+    c.edit("city=Lille")
+    c.sheet(mail="yes", city="Pau", exits=4)
+    c.sheet(mail="no", city="Pau", more="Receipt", exits=4)
+    reject(c.node, city="Pau")
+    equal([x["code"] for x in c.node.json("status")["notices"] if "question" in x["code"]], [])
 
 
 def plain_import(c, **cells):

@@ -155,7 +155,9 @@ def test_payments_are_emptied_and_typed(c):
     rows[1]["Payé 2030"] = rows[4]["Payé 2031"] = rows[5]["Payé 2030"] = rows[5]["Payé 2031"] = ""
     load(c.node, rows, "--answer", "paid = Payé 2031")
     rows[0]["Payé 2031"] = rows[1]["Payé 2031"] = ""
-    result = load(c.node, rows)
+    result = load(c.node, rows, exits=4)
+    equal([stored(c, at) for at in (0, 1)], [("lapsed", "2030-12-31"), PAID])
+    c.node.ctl("import", "review", "all", "accept")
     check(not any("deletes nothing" in x["text"] for x in result["notices"]), result["notices"])
     equal([stored(c, at, "Payé 2031") for at in (0, 1)],
           [("lapsed", "2030-12-31", None), (*UNPAID, None)])

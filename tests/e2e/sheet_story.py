@@ -121,6 +121,13 @@ class Chapter:
         equal({name: member.get(name) for name in fields}, fields)
 
 
+def dated_export(c, **hers):
+    """Like the browser's, it says when it was made."""
+    now = time.gmtime(time.time() + c.node.federation.ahead)
+    return [{**row, "updated": time.strftime("%Y-%m-%dT%H:%M:%SZ", now)}
+            for row in c.export(**hers)]
+
+
 @contextlib.contextmanager
 def chapter(code="hq", programs=BIN):
     with Dated(begins="2031-03-10 12:00").using(programs) as f:

@@ -2,23 +2,14 @@
 """A true change arrives, at once or after one answer.  Some stories guard the other side: an
 outdated cell replaces nothing."""
 
-import time
-
 from api import api_of, equal
 from federation import check, main
 from questions_test import on_terminal
-from sheet_story import (NEXT, THIS, WAITS, at_its_time, cases, ctl, kept, load, story, warnings,
-                         write)
+from sheet_story import (NEXT, THIS, WAITS, at_its_time, cases, ctl, dated_export, kept, load,
+                         story, warnings, write)
 from waiting_cells import accept, reject, waiting
 
 TREASURER = {"without": ["phone", "status"], "more": "Bank"}
-
-
-def dated_export(c, **hers):
-    """Like the browser's, it says when it was made."""
-    now = time.gmtime(time.time() + c.node.federation.ahead)
-    return [{**row, "updated": time.strftime("%Y-%m-%dT%H:%M:%SZ", now)}
-            for row in c.export(**hers)]
 
 
 # --- A file of changes

@@ -8,9 +8,6 @@
 
 #include "client/import/state.h"
 
-#define CHANGES_WAIT "changes-wait" /* accepting it applies the cells that would wait */
-#define REVERTS_EDIT "reverts-edit" /* accepting it applies the unchanged cells too */
-
 /* In a mirror, every cell applies. */
 bool cells_are_judged(const struct import *import);
 /* Call this before each pass over the rows. */

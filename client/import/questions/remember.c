@@ -252,6 +252,18 @@ static json_t *lines_to_keep(struct import *import, const struct column_map *map
     return lines;
 }
 
+/* A source reports its own questions, and the review reports the cells that wait. */
+static size_t count_open(const struct import *import)
+{
+    size_t count = 0;
+
+    if (import->settings->earlier.keys != NULL)
+        return 0;
+    JSON_FOR_EACH (question, import->questions.list)
+        count += json_flag(question, "waits") && !json_has_text(question, "code", CHANGES_WAIT);
+    return count;
+}
+
 /* Store the given or remembered map with these answers, followed by the typed ones. */
 static enum exit_code store(struct import *import, struct session *session,
                             const json_t *answers)
@@ -269,10 +281,7 @@ static enum exit_code store(struct import *import, struct session *session,
             lines = lines_to_keep(import, map);
     }
     free(map);
-    /* A source reports its own questions. */
-    const size_t open = import->settings->earlier.keys != NULL
-                            ? 0
-                            : questions_count(import->questions.list, "waits");
+    const size_t open = count_open(import);
 
     known_lists_describe(
         import, import->apply ? open > 0 : map_listed(import->stored, LIST_OPEN_NOTE), lines);
