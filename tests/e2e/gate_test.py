@@ -210,7 +210,7 @@ def test_older_facts():
             equal((row, result["changed"], result["waiting"] + result["kept"] > 0), (row, 0, True))
         equal(codes(imported(hq, [person(BOB)], "--absent", "lapse", "--force")), ["not-lapsed"])
         hq.ctl("source", "set", save(hq, [person(ANN, **old), person(BOB, **old)], -60))
-        hq.ctl("source", "run")
+        equal(hq.ctl("source", "run", check=False)[0], 4)
         with open(save(hq, [person(ANN, **old)]), "rb") as file:
             equal(api.expect(200, "POST", "/imports", file.read(), apply=True)["changed"], 0)
         saved = api.send("PUT", BY + "M1", person(ANN, city="Lyon", **old))

@@ -228,7 +228,7 @@ def test_a_source():
         header, rows = "external_id,name,email,city,status\n", people(21)
         rows = [row.replace("\n", ",active\n") for row in rows]
         server.serve(list_of(rows, header))
-        runs(f.hq, "--accept", "header", "--answer", "status = status", outcome="imported")
+        runs(f.hq, "--accept", "header", "--answer", "status = status", status=4, waiting=1)
         reject(f.hq, status="active")
         server.serve(list_of(rows[:3] + rows[4:], header.replace("city", "town")))
         runs(f.hq, status=1, outcome="stopped")

@@ -19,8 +19,9 @@ DUES, ELECTION = "2031-07-01", "2031-07-02"
 NOTE = "pays in cash\nask for Nora"
 LONG_NAME = "Wolfeschlegelsteinhausenbergerdorff-Hohenzollern von und zu \u200fSigmaringen " * 2
 LIST = 'name,email,notes\nAda Lovelace,no address,"%s"\n' % NOTE
-# The commands whose usage names a FILE that they only read.
-READERS = {"certificate", "config check", "feeds import", "roll check", "source set"}
+# The commands whose usage names a FILE that they do not write.
+READERS = {"certificate", "config check", "feeds import", "import review", "roll check",
+           "source set"}
 
 
 def unchanged(path):
