@@ -5,15 +5,37 @@
 #include <inttypes.h>
 #include <sys/param.h>
 
+#include "client/import/interpret/amounts.h"
+#include "client/import/interpret/claims.h"
 #include "client/import/interpret/sections.h"
 #include "client/import/plan/hold.h"
+
+/* In a list of only names and payments, a row with only a name is someone who has not paid. */
+static bool has_only_payments(const struct reading *reading)
+{
+    const struct survey *survey = reading->survey;
+
+    for (size_t at = 0; at < survey->count; at++) {
+        const enum column_holds holds = survey->column[at].holds;
+
+        if (survey->column[at].filled == 0 || header_is_name(holds) || holds == HOLDS_PAID ||
+            holds == HOLDS_PAID_ON)
+            continue;
+        if (holds != HOLDS_OWN ||
+            (!amounts_seem_fees(&reading->values[at]) && !claims_mention(survey, at, "dues") &&
+             !claims_mention(survey, at, "column.paid")))
+            return false;
+    }
+    return true;
+}
 
 void lone_names_check(struct lone_names *names, struct import *import, uint64_t line)
 {
     const struct sections *sections = &values_reading(import->row_values)->survey->sections;
     const struct section *section = survey_find_section(sections, line);
 
-    if (import->plan.action != PLAN_ADD || section->line != line || !section->lone)
+    if (import->plan.action != PLAN_ADD || section->line != line || !section->lone ||
+        has_only_payments(values_reading(import->row_values)))
         return;
     /* A row that nobody follows is no heading, unless the list has such headings. */
     if (line > sections->last_full && names->held == 0)
