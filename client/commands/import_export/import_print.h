@@ -32,7 +32,7 @@ struct import_print {
 struct import_view import_print_view(struct import_print *print);
 /* Print the notices that were added since the last call. */
 void import_print_notices(struct import_print *print, struct import *import);
-/* Say how many stale cells were not imported, if any. */
+/* Say how many unchanged cells differ from the stored values, if any. */
 void import_print_kept_count(uint64_t count);
 /* Say how many rows have cells that wait for a review, if any. */
 void import_print_waiting_count(const struct options *options, uint64_t count, bool applied);
