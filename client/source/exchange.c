@@ -66,18 +66,18 @@ static void add_texts(json_t *report, struct session *session, struct import_set
     const struct catalog *own = language_get();
     CLEANUP(pass_done) struct pass pass = { 0 };
     json_t *questions = json_object();
-    json_t *rejects = json_object();
+    json_t *rows = json_object();
     const char *code = "en";
 
     for (size_t i = 0; code != NULL; code = language_code(i++)) {
         language_use(code);
         pass_run(&pass, session, settings);
         (void)json_object_set_new(questions, code, first_of(pass.questions, PART_SIZE_MAX));
-        (void)json_object_set_new(rejects, code, rejects_of(&pass));
+        (void)json_object_set_new(rows, code, rejects_of(&pass));
     }
     language_set(own);
     (void)json_object_set_new(report, "questions", questions);
-    (void)json_object_set_new(report, "rejects", rejects);
+    (void)json_object_set_new(report, "rejects", rows);
 }
 
 /* A server's error message can repeat the path that it was asked for, and pass for a list. */

@@ -374,7 +374,7 @@ static void test_deceased_after_many_statuses(void **state)
 
 static void test_unknown_consent_after_many_dates(void **state)
 {
-    char date[16];
+    char date[32];
 
     (void)state;
     begin("name|email|Opted out");
