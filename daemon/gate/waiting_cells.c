@@ -36,9 +36,9 @@ uint32_t waiting_list(const struct review *review)
     return list;
 }
 
-uint32_t waiting_hash(const struct review *review, struct slice stored)
+uint32_t waiting_hash(struct slice stored)
 {
-    return base_hash(waiting_list(review), stored);
+    return base_hash(0, stored);
 }
 
 /* --- encoding ----------------------------------------------------------------------------- */

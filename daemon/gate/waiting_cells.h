@@ -50,7 +50,7 @@ enum wait_reason waiting_reason(const struct waiting *waiting);
 /* Decode a value that is text or nil. */
 struct slice waiting_text(struct slice raw);
 /* Hash a stored value, for `had`. */
-uint32_t waiting_hash(const struct review *review, struct slice stored);
+uint32_t waiting_hash(struct slice stored);
 
 /* Make a cell the base of its list, so that it is not asked about again.  `import` has applied
  * the cell, or is 0. */

@@ -50,7 +50,7 @@ enum status recovered_cells_split(struct node *node, const struct review *review
         const struct waiting_cell cell = { .field = field.name,
                                            .listed = waiting_text(field.raw),
                                            .reason = WAIT_UNKNOWN,
-                                           .had = waiting_hash(&held->review, stored),
+                                           .had = waiting_hash(stored),
                                            .import = review->import };
 
         if (must_wait(&cell, stored)) {
