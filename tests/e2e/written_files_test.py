@@ -29,9 +29,12 @@ def unchanged(path):
 
 
 def cells(path):
-    """A workbook's other parts hold the time at which it was written."""
+    """A workbook holds the time at which it was written, in its other parts and in the column
+    `updated`."""
     with zipfile.ZipFile(path) as book:
-        return {name: book.read(name) for name in book.namelist() if name.startswith("xl/")}
+        return {name: re.sub(rb"<t>\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ</t>", b"<t>TIME</t>",
+                             book.read(name))
+                for name in book.namelist() if name.startswith("xl/")}
 
 
 def shape(path):
