@@ -2,11 +2,10 @@
 /* bases.c - Spool the operations of "import.base", and send them in batches. */
 #include "client/import/apply/bases.h"
 
+#include "client/import/apply/batch.h"
 #include "client/import/apply/lock.h"
 #include "client/import/plan/cells.h"
 #include "proto/members/list_row.h"
-
-#define BATCH_SIZE ((size_t)256 * 1024)
 
 static struct mp_writer *begin_item(struct import *import, const struct import_member *member)
 {
@@ -84,33 +83,15 @@ enum exit_code bases_forget_absent(struct import *import)
     return status == NOT_FOUND ? EXIT_OK : state_spool_failed(import, status);
 }
 
-static enum exit_code send_batch(struct import *import, const struct mp_writer *items,
-                                 size_t count)
-{
-    CLEANUP(mp_writer_done) struct mp_writer args = { 0 };
-    struct slice reply = SLICE_NONE;
-    enum exit_code exit_code;
-
-    mp_writer_init_heap(&args, CONTROL_SIZE_MAX);
-    mp_write_map(&args, import->number == 0 ? 1 : 2);
-    if (import->number != 0)
-        mp_write_key_uint(&args, "import", import->number);
-    mp_write_text(&args, "ops");
-    mp_write_array(&args, count);
-    mp_write_part(&args, items);
-    if (args.status != OK)
-        return state_no_memory(import);
-    exit_code = session_send_raw(import->session, "import.base", mp_writer_bytes(&args));
-    return exit_code == EXIT_OK ? session_receive_raw(import->session, &reply) : exit_code;
-}
-
 enum exit_code bases_send(struct import *import)
 {
-    CLEANUP(mp_writer_done) struct mp_writer items = { 0 };
+    CLEANUP(batch_done)
+    struct batch batch = { .import = import,
+                           .command = "import.base",
+                           .count_max = CONTROL_RENEWALS_MAX };
     const struct import_counts *counts = &import->counts;
     struct spool *spool = &import->cells.unchanged;
     enum exit_code exit_code = EXIT_OK;
-    size_t count = 0;
 
     /* A source only checks a list that is unchanged, and may yet refuse any other. */
     if (!import->apply && counts->added + counts->changed + counts->waiting > 0)
@@ -121,19 +102,13 @@ enum exit_code bases_send(struct import *import)
 
         exit_code = session_ask_raw(import->session, "export.imported", &reply);
     }
-    mp_writer_init_heap(&items, CONTROL_SIZE_MAX);
     for (uint64_t at = 0; at < spool->size && exit_code == EXIT_OK;) {
         struct slice item;
         const enum status status = spool_next_item(spool, &at, &item);
 
         if (status != OK)
             return state_spool_failed(import, status);
-        mp_write_raw(&items, item);
-        if (++count < CONTROL_RENEWALS_MAX && items.size < BATCH_SIZE && at < spool->size)
-            continue;
-        exit_code = send_batch(import, &items, count);
-        mp_writer_reset(&items);
-        count = 0;
+        exit_code = batch_add(&batch, item);
     }
-    return exit_code;
+    return exit_code == EXIT_OK ? batch_send(&batch) : exit_code;
 }
