@@ -2,7 +2,7 @@
 /* gone_rows.h - Recognize the rows of people who were merged, transferred or erased by the
  * retention rule.
  *
- * Only the daemon knows these people, so decide.c has it screen the rows that match no member.
+ * Only the daemon knows these people, so matches.c has it screen the rows that match no member.
  * A merged record's row becomes another row of the kept member.  The others are skipped. */
 #ifndef CHAPTERCTL_GONE_ROWS_H
 #define CHAPTERCTL_GONE_ROWS_H

@@ -2,7 +2,7 @@
 /* match.h - Find the member that a row of an imported file describes.
  *
  * The keys are tried in this order: id, external id, e-mail address with name, and finally the
- * name with other details such as the phone number.  decide.c calls this module for each row,
+ * name with other details such as the phone number.  matches.c calls this module for each row,
  * with the results of join.h. */
 #ifndef CHAPTERCTL_MATCH_H
 #define CHAPTERCTL_MATCH_H

@@ -4,7 +4,7 @@
  * match.h looks at one row at a time, so it cannot tell a corrected name from a relative.  The
  * whole file can: either the member's own row is still there, or it has become this row.  A
  * member's note (proto/members/base.h) shows whether the list had a row for them last time.
- * decide.c runs this module after the join, and passes its results to match_paired_row(). */
+ * matches.c runs this module after the join, and passes its results to match_paired_row(). */
 #ifndef CHAPTERCTL_PAIRING_H
 #define CHAPTERCTL_PAIRING_H
 

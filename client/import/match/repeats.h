@@ -2,7 +2,7 @@
 /* repeats.h - Reduce several rows for one person to the latest row.
  *
  * A list may have one row for each membership year, and a form may be answered twice.  If the
- * join finds rows that share a key, decide.c reads the file once more and hands those rows to
+ * join finds rows that share a key, matches.c reads the file once more and hands those rows to
  * this module.  The latest row then stands for the person, with the earliest join date and the
  * contact details that it lacks.  Memory use stays fixed. */
 #ifndef CHAPTERCTL_REPEATS_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* cells.h - Apply proto/members/three_way.h to the rows of an import.
  *
- * decide.c calls this module for each row.  The verdicts stay in import->cells, for
+ * matched_row.c calls this module for each row.  The verdicts stay in import->cells, for
  * cell_notices.h and apply/bases.h. */
 #ifndef CHAPTERCTL_PLAN_CELLS_H
 #define CHAPTERCTL_PLAN_CELLS_H

@@ -12,7 +12,7 @@
 #include "client/import/state.h"
 
 /* A rejects file lacks the headings and the other rows, so it may not raise the question.
- * decide.c knows its held rows by the first words of their reason. */
+ * rejected_before.c knows its held rows by the first words of their reason. */
 #define HOLD_STILL                                                                             \
     N_("on hold: answer the question about the original list, and import that list again. To " \
        "import the row as it is, clear this cell")

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* linked.h - Work out what a linked member shows, because a plan has only the chapter's layer.
  *
- * decide.c calls this module for each row that matches a member. */
+ * It is used for each row that matches a member. */
 #ifndef CHAPTERCTL_PLAN_LINKED_H
 #define CHAPTERCTL_PLAN_LINKED_H
 

@@ -2,7 +2,7 @@
 /* outdated.h - Find the stored facts that a row ends although it has no value for them.
  *
  * A list says that somebody is a member again, or for life, by leaving a cell empty or by a
- * date in another column.  decide.c calls this module before it plans a member's row. */
+ * date in another column.  matched_row.c calls this module before it plans a member's row. */
 #ifndef CHAPTERCTL_PLAN_OUTDATED_H
 #define CHAPTERCTL_PLAN_OUTDATED_H
 
