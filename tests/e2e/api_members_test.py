@@ -92,6 +92,20 @@ def test_a_nightly_put_undoes_nothing():
         equal(api.expect(200, "PATCH", path, {"mail": None})["member"].get("mail"), None)
 
 
+def test_a_put_names_each_value_that_it_does_not_store():
+    with Federation() as f, api_of(f.hq) as api:
+        row = {**ANA, "city": "Pau", "phone": "+33 1 23 45 67 89", "country": "FR", "notes": "a"}
+        path = "/members/" + api.expect(201, "PUT", BY + "1", row)["id"]
+        api.expect(200, "PATCH", path, {"country": "LU", "notes": "b"})
+        edits = {"city": "Albi", "phone": "+33 1 23 45 67 00", "country": "BE", "notes": "c"}
+        member = api.expect(200, "PATCH", path, edits)["member"]
+        saved = api.expect(200, "PUT", BY + "1", {**row, "country": "LU", "notes": "b"})
+        equal(saved["member"], member)
+        equal([(x["code"], x["field"]) for x in saved["warnings"]],
+              [("edit-kept", "city"), ("changes-wait", "country"), ("changes-wait", "notes"),
+               ("edit-kept", "phone")])
+
+
 def test_too_many_fields():
     with Federation() as f, api_of(f.hq) as api:
         member = api.expect(201, "PUT", BY + "1", ANA)["id"]
@@ -368,4 +382,4 @@ if __name__ == "__main__":
          test_imports, test_a_nightly_put_undoes_nothing, test_too_many_fields,
          test_a_put_names_what_it_clears, test_numbers_and_lookups, test_a_member_is_sent_back,
          test_idempotency_keys, test_queries_of_php, test_a_declared_charset, test_pages,
-         test_same_json_as_the_cli)
+         test_same_json_as_the_cli, test_a_put_names_each_value_that_it_does_not_store)
