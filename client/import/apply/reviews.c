@@ -35,8 +35,8 @@ enum exit_code reviews_send(struct import *import)
         return EXIT_OK;
     if ((exit_code = send_all(import)) == EXIT_OK)
         notices_add(&import->notices, 0, NULL, "reviews-wait",
-                    ngettext("%" PRIu64 " row may match an existing member",
-                             "%" PRIu64 " rows may match existing members", total),
+                    ngettext("%" PRIu64 " row may match a current or former member",
+                             "%" PRIu64 " rows may match current or former members", total),
                     total);
     return exit_code;
 }

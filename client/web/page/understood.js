@@ -38,7 +38,7 @@ export function drawSums(picture) {
         [held, n_("{count} row to review", "{count} rows to review", held), "lapsed"],
         [reviewed, n_("{count} row reviewed", "{count} rows reviewed", reviewed), "pending"],
         [skipped, n_("{count} row skipped", "{count} rows skipped", skipped), ""],
-        [doubtful, n_("{count} possible duplicate", "{count} possible duplicates", doubtful), "lapsed"],
+        [doubtful, n_("{count} person to check", "{count} people to check", doubtful), "lapsed"],
         [waiting, n_("{count} row needs an answer", "{count} rows need an answer", waiting), ""],
         [wrong, n_("{count} row with errors", "{count} rows with errors", wrong), "suspended"],
     ];
@@ -85,8 +85,8 @@ export const drawChanged = (picture) => drawRows({ look: "changed", title: _("Up
 ], acceptedRows(picture, "change"), picture.changed);
 
 export const drawDoubtful = (picture) => drawRows(
-    { look: "doubtful", title: _("Possible duplicates"),
-      hint: _("After the import, you decide for each row whether it is an existing member.") },
+    { look: "doubtful", title: _("People to check"),
+      hint: _("After the import, you decide for each row whether it adds a member.") },
     [nameColumn, lineColumn, reasonColumn], /* the advice after a semicolon is for a rejects file */
     rowsOf(picture, "ask").map((row) => ({ ...row, reason: row.reason.split(";")[0] })), picture.doubtful);
 
