@@ -84,6 +84,8 @@ void values_ignore_consent_copies(struct values *values, const struct csv_row *r
 /* Let a payment that the user has typed into an export move the end date in the converted row.
  * This may raise a question.  stored is as above. */
 void values_renew_typed(struct values *values, const struct slice *stored);
+/* Read the converted row, which has no payment, as if it had paid until `end`. */
+void values_set_paid_until(struct values *values, int32_t end);
 /* Turn the notices about rows off or on.  Once they are on again, every row counts as new. */
 void values_set_silent(struct values *values, bool silent);
 /* Return the number of rows seen, excluding broken ones. */
