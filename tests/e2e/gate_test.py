@@ -214,7 +214,8 @@ def test_older_facts():
         with open(save(hq, [person(ANN, **old)]), "rb") as file:
             equal(api.expect(200, "POST", "/imports", file.read(), apply=True)["changed"], 0)
         saved = api.send("PUT", BY + "M1", person(ANN, city="Lyon", **old))
-        equal(codes(saved.body), ["changes-wait"])
+        equal([(x["code"], x["field"]) for x in saved.body["warnings"]],
+              [("changes-wait", "expires"), ("changes-wait", "status")])
         equal([saved.body["member"][x] for x in ("status", "expires", "city")],
               ["active", LATE, "Lyon"])
 
