@@ -18,7 +18,7 @@ from restores import alarm, go_back, recover, save
 from sheet_story import (ACCEPT, NEXT, THIS, WAITS, at_its_time, cases, chapter, ctl, dated_export,
                          kept, load, story, warnings, write)
 from short_list_test import relayed
-from waiting_cells import accept, reject, waiting
+from waiting_cells import accept, changes, reject, waiting
 
 PAST = "2030-06-30"
 
@@ -397,6 +397,7 @@ def test_an_old_export_after_a_restore():
         for rows in plain, workbook:
             load(c.node, rows, exits=4)
             c.has(status="left", email="new@example.org")
+        equal({cell["stored_by"] for x in changes(c.node) for cell in x["cells"]}, {None})
 
 
 @story
@@ -410,20 +411,79 @@ def test_a_workbook_that_is_imported_again(c):
     c.has(status="active", expires=THIS)
 
 
+def pay(c, hers, years, *options, exits=0):
+    """Import a column for each of the years.  The others have paid for all of them."""
+    load(c.node, [{"Name": x["name"], "E-mail": x["email"],
+                   **{"Paid %d" % year: "25" * (at > 0 or year in hers) for year in years}}
+                  for at, x in enumerate(c.people)], *options, exits=exits)
+    c.id = next(x["id"] for x in c.members() if x["name"] == c.name)
+
+
 @story
 def test_dropping_last_years_column_ends_no_renewal(c):
-    def rows(*years):
-        return [{"Name": x["name"], "E-mail": x["email"],
-                 **{"Paid %d" % year: "25" * (at > 0 or year == 2030) for year in years}}
-                for at, x in enumerate(c.people)]
-
-    load(c.node, rows(2030, 2031), "--answer", "paid = Paid 2030")
-    c.id = next(x["id"] for x in c.members() if x["name"] == c.name)
+    pay(c, [2030], [2030, 2031], "--answer", "paid = Paid 2030")
     c.renew()
-    load(c.node, rows(2030, 2031))
-    ctl(c.node, "import", write(c.node, rows(2031)), "--apply", check=False)
-    equal(waiting(c.node), [{"expires": None, "status": "lapsed"}])
+    for years in [2030, 2031], [2031], [2031], [2032]:
+        pay(c, [2030], years)
+        c.has(status="active", expires=NEXT)
+
+
+@story
+def test_a_renewal_elsewhere_after_the_sheet_has_moved_on(c):
+    pay(c, [2031], [2031], "--answer", "paid = Paid 2031")
+    pay(c, [], [2032])
+    c.renew()
+    for _ in range(2):
+        pay(c, [], [2032])
+        c.has(status="active", expires=NEXT)
+
+
+@story
+def test_a_wrong_tick_costs_no_earlier_year(c):
+    pay(c, [2031], [2031], "--answer", "paid = Paid 2031")
+    pay(c, [2032], [2032])
+    for _ in range(2):
+        pay(c, [], [2032], exits=WAITS)
+    accept(c.node, expires=THIS, **{"Paid 2032": None})
+    pay(c, [], [2032])
+    c.has(status="active", expires=THIS)
+    pay(c, [2032], [2032])
     c.has(status="active", expires=NEXT)
+
+
+@story
+def test_a_wrong_tick_after_a_year_that_has_ended(c):
+    pay(c, [2030], [2030], "--answer", "paid = Paid 2030", "--answer", "accept = most-expired")
+    pay(c, [2031], [2031])
+    c.has(status="active", expires=THIS)
+    pay(c, [], [2031], exits=WAITS)
+    c.node.ctl("import", "review", "all", "accept")
+    c.has(status="lapsed", expires="2030-12-31")
+    pay(c, [], [2031])
+
+
+@story
+def test_a_put_finds_a_member_whom_a_merge_has_renamed(c):
+    c.sheet(without=["external_id"])
+    row = {"name": "Addie Arnaud", "email": "addie@example.net", "expires": THIS}
+    with at_its_time(c.node), api_of(c.node) as api:
+        other = api.expect(201, "PUT", "/members/by-external-id/7", row)["id"]
+        c.node.ctl("members", "merge", c.id, other)
+        saved = api.expect(200, "PUT", "/members/by-external-id/7", {**row, "expires": NEXT})
+    equal({x["code"] for x in saved["warnings"]}, {"edit-kept"})
+    c.has(name=c.name, email=c.email, expires=NEXT)
+
+
+@story
+def test_a_put_finds_a_member_whom_an_edit_has_renamed(c):
+    c.sheet()
+    with at_its_time(c.node), api_of(c.node) as api:
+        row = {"name": c.name, "email": c.email}
+        api.expect(200, "PUT", "/members/by-external-id/1001", row)
+        c.edit("name=Zoe Quist", "email=zoe@example.net")
+        api.expect(200, "PUT", "/members/by-external-id/1001", {**row, "expires": NEXT})
+    c.has(name="Zoe Quist", external_id="1001", expires=NEXT)
+    equal(len(c.members()), len(c.people))
 
 
 @story

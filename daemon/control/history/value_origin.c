@@ -52,6 +52,15 @@ static enum status find_import(struct store_txn *txn, const uint8_t member[ID_SI
     return status == NOT_FOUND ? OK : status;
 }
 
+/* The history lacks the edits that a restored node has fetched back. */
+static bool has_gap_since(struct node *node, const uint8_t member[ID_SIZE], uint64_t time_s)
+{
+    struct base base;
+
+    base_read(member, base_notes_get(&node->turn->txn, member), &base);
+    return base_has_gap_since(&base, time_s * 1000);
+}
+
 enum status value_origin_write(struct node *node, const uint8_t member[ID_SIZE],
                                struct slice field, struct slice value, struct mp_writer *writer)
 {
@@ -59,7 +68,7 @@ enum status value_origin_write(struct node *node, const uint8_t member[ID_SIZE],
     struct import import = {};
     enum status status = history_index_writes(node, member, visit, &search);
 
-    if (status != OK || search.number == 0) {
+    if (status != OK || search.number == 0 || has_gap_since(node, member, search.time_s)) {
         mp_write_nil(writer);
         return status;
     }
