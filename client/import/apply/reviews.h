@@ -2,8 +2,8 @@
 /* reviews.h - Queue ambiguous rows in the daemon for review.
  *
  * A row is ambiguous if it may or may not describe a current or former member.  import.c
- * calls this module after it has sent the changes.  The user decides later, with `import review` or in the
- * web UI. */
+ * calls this module after it has sent the changes.  The user decides later, with
+ * `import review` or in the web UI. */
 #ifndef CHAPTERCTL_REVIEWS_H
 #define CHAPTERCTL_REVIEWS_H
 
