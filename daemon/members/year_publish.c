@@ -3,6 +3,7 @@
 #include "daemon/members/year_publish.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/restored.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
@@ -16,7 +17,7 @@ enum status year_publish(struct node *node, struct year_settings own)
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    year_write(&writer, own);
+    year_write(&writer, year_marked(node, own));
     typed_records_mark_id(RECORD_SETTINGS, id);
     const enum status status =
         typed_records_put(node, RECORD_SETTINGS, id, mp_writer_bytes(&writer), SLICE_NONE);
@@ -34,7 +35,9 @@ void year_publish_turn(struct node *node)
     const char *error;
     const char *remedy;
 
-    if (year_is_unpublished(node, &own) && signing_ready(node, &error, &remedy) == OK &&
-        !day_start_holds(node) && year_publish(node, own) == OK)
+    /* After a recovery, a peer may still send back newer settings. */
+    if (year_is_unpublished(node, &own) && !restored_lacks_changes(node) &&
+        signing_ready(node, &error, &remedy) == OK && !day_start_holds(node) &&
+        year_publish(node, own) == OK)
         log_event(LOG_NOTICE, "event=year_published");
 }

@@ -22,6 +22,7 @@ static const struct key {
 } keys[YEAR_KEYS] = { { "ends", 0, YEAR_DAY_MAX },
                       { "fee", FEE_HQ, FEE_CHAPTER },
                       { "grace_days", YEAR_NO_GRACE, YEAR_GRACE_MAX },
+                      { "hq_grace", 1, 1 },
                       { "opt_in", 1, 1 } };
 
 /* Origins up to version 1.9.0 published the grace period of their configuration file. */
@@ -107,17 +108,35 @@ static enum status read_own(struct node *node, struct store_txn *txn, struct yea
     return OK;
 }
 
+static bool follows_hq(struct year_settings own)
+{
+    return own.of[YEAR_ENDS] == YEAR_UNSET && own.of[YEAR_OPT_IN] == YEAR_UNSET;
+}
+
+/* Check whether a chapter has a year of its own, but no grace period.  It inherits HQ's, except
+ * in versions up to 1.9.0.  So its record says that it does. */
+static bool needs_mark(struct year_settings own)
+{
+    return !follows_hq(own) && own.of[YEAR_GRACE] == YEAR_UNSET;
+}
+
+struct year_settings year_marked(const struct node *node, struct year_settings own)
+{
+    own.of[YEAR_HQ_GRACE] = !node->self->is_hq && needs_mark(own) ? 1 : YEAR_UNSET;
+    return own;
+}
+
 /* Apply a node's settings.  `hq` is the year that it can inherit, or NULL. */
 static struct year resolve(struct year_settings own, const struct year *hq)
 {
-    const bool inherits =
-        hq != NULL && own.of[YEAR_ENDS] == YEAR_UNSET && own.of[YEAR_OPT_IN] == YEAR_UNSET;
+    const bool inherits = hq != NULL && follows_hq(own);
 
     return (struct year){ .ends = or_else(own.of[YEAR_ENDS], inherits ? hq->ends : 0),
                           .grace_days = or_else(own.of[YEAR_GRACE],
-                                                inherits ? hq->grace_days : YEAR_NO_GRACE),
+                                                hq != NULL ? hq->grace_days : YEAR_NO_GRACE),
                           .fee = (enum fee)or_else(own.of[YEAR_FEE], FEE_UNSET),
-                          .inherited = inherits };
+                          .inherited = inherits,
+                          .asks_grace = hq == NULL && own.of[YEAR_GRACE] == YEAR_UNSET };
 }
 
 /* While a record is damaged, the last known year stays in force. */
@@ -151,10 +170,13 @@ bool year_is_unpublished(struct node *node, struct year_settings *own)
 
     if (node->turn->failed || year_settings(node, own) != OK)
         return false;
+    *own = year_marked(node, *own);
     (void)read_record(node, turn_read(node), node->feeds->own, &published);
     /* Until HQ has settings, it makes no difference whether a chapter inherits them. */
-    if (read_record(node, turn_read(node), feeds_find(node, "hq"), &hq) != OK)
+    if (read_record(node, turn_read(node), feeds_find(node, "hq"), &hq) != OK) {
         published.of[YEAR_OPT_IN] = own->of[YEAR_OPT_IN];
+        published.of[YEAR_HQ_GRACE] = own->of[YEAR_HQ_GRACE];
+    }
     return memcmp(own, &published, sizeof published) != 0;
 }
 
@@ -184,8 +206,12 @@ struct year year_of_feed(struct node *node, uint32_t feed)
     (void)read_record(node, turn_read(node), hq_feed, &settings);
     const struct year hq = resolve(settings, NULL);
 
+    if (feed == hq_feed)
+        return hq;
     (void)read_record(node, turn_read(node), feed, &settings);
-    return resolve(settings, feed == hq_feed ? NULL : &hq);
+    if (needs_mark(settings) && settings.of[YEAR_HQ_GRACE] == YEAR_UNSET)
+        settings.of[YEAR_GRACE] = YEAR_NO_GRACE;
+    return resolve(settings, &hq);
 }
 
 /* --- days of the year --------------------------------------------------------------------- */

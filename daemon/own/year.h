@@ -27,10 +27,18 @@ struct year {
     enum fee fee;
     bool unconfirmed; /* every lapse waits, because settings or end dates may be outdated */
     bool inherited;   /* `ends` is that of HQ */
+    bool asks_grace;  /* this is HQ's year, and HQ has not chosen a grace period yet */
 };
 
-/* What a node has set itself.  Each value may be YEAR_UNSET. */
-enum year_key { YEAR_ENDS, YEAR_FEE, YEAR_GRACE, YEAR_OPT_IN, YEAR_KEYS };
+/* What HQ is told while `asks_grace` is set. */
+#define YEAR_GRACE_PRICE                                                                       \
+    "During the grace period, expired members are still billed and may vote. With 0 days, a "  \
+    "member whose renewal is entered late is missing from the counts until then."
+#define YEAR_GRACE_REMEDY "chapterctl members year grace_days=DAYS   (from 0 to 365)"
+
+/* What a node has set itself.  Each value may be YEAR_UNSET.  YEAR_HQ_GRACE follows from the
+ * others, and year_marked() sets it. */
+enum year_key { YEAR_ENDS, YEAR_FEE, YEAR_GRACE, YEAR_HQ_GRACE, YEAR_OPT_IN, YEAR_KEYS };
 struct year_settings {
     int32_t of[YEAR_KEYS];
 };
@@ -39,6 +47,8 @@ void year_load(struct node *node, struct store_txn *txn);
 /* Get this node's settings.  Both functions also bring year_of() up to date. */
 enum status year_settings(struct node *node, struct year_settings *out_own) MUST_CHECK;
 bool year_is_unpublished(struct node *node, struct year_settings *own);
+/* Return this node's settings as it publishes them. */
+struct year_settings year_marked(const struct node *node, struct year_settings own);
 void year_write(struct mp_writer *writer, struct year_settings own);
 /* Return the year that applies at this node, without reading the store. */
 struct year year_of(const struct node *node);

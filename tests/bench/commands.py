@@ -95,6 +95,7 @@ hq: verify --deep
 fr: check exit 1
 hq: metrics
 hq: report report.txt
+hq: members year grace_days=0
 hq: days declare {day} --for election --currency EUR --rate individual=1
 hq: days declare 2031-08-15
 hq: days withdraw 2031-08-15

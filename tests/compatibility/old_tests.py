@@ -23,6 +23,8 @@ NAMES = """days one_restore import input pg source api_changes undo merge dues d
 LIBRARY_USERS = ("keep_copy", "use_library")
 API_DESCRIPTION = "client/web/api/openapi.json"
 API_RELEASED = API_DESCRIPTION + ".released"
+HELPERS = "tests/e2e/federation.py"
+UPGRADE_STEPS = os.path.join(ROOT, "tests/compatibility/upgrade_steps.py")
 TIMEOUT_S = 600
 OUTPUT_MAX = 3000
 FAILED_CASE = re.compile(r"(?ms)^FAILED  (test_\w+): (.*?)(?=^(?:ok|FAILED|SKIPPED|n/a|---) |\Z)")
@@ -45,6 +47,8 @@ def prepare(tree):
     for path in ("CMakeLists.txt", API_DESCRIPTION):
         shutil.copy(os.path.join(ROOT, path), os.path.join(tree, path))
     compile_library_users(tree, build)
+    with open(UPGRADE_STEPS) as steps, open(os.path.join(tree, HELPERS), "a") as helpers:
+        helpers.write(steps.read() + "\n\ntake_upgrade_steps(Node, Failed)\n")
 
 
 def compile_library_users(tree, build):

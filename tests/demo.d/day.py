@@ -57,6 +57,8 @@ def enroll_students(screen, society):
 def declare(screen, society, date):
     france = society.nodes["fr"]
     with screen.step("declare", "HQ declares a count date for dues and an election"):
+        screen.say("HQ first chooses how long an expired member still counts.")
+        run_shown(screen, society.hq, "members", "year", "grace_days=0")
         run_shown(screen, society.hq, "days", "declare", date, "--for", "election", "--currency", "EUR",
                   "--rate", "individual=%.2f" % (RATE / 100), "--rate", "student=%.2f" % (STUDENT_RATE / 100))
         zoe, = france.json("members", "list", "--search", "zoe.durand@fr.example")

@@ -208,6 +208,8 @@ class Node:
         run = subprocess.run([os.path.join(self.bin, "chapterctl"), "-s", self.socket, *args],
                              input=stdin, stdin=None if stdin is not None else subprocess.DEVNULL,
                              capture_output=True, text=True, timeout=timeout * SLOW)
+        if "declare" in args and "grace_days" in run.stdout + run.stderr and self.answer_grace():
+            return self.ctl(*args, check=check, stdin=stdin, timeout=timeout, advises=advises)
         if check and run.returncode != 0:
             raise Failed("chapterctl %s at %s: exit %d\n%s%s" % (
                 " ".join(args), self.code, run.returncode, run.stdout[-2000:], run.stderr[-2000:]))
@@ -217,8 +219,17 @@ class Node:
                     " ".join(args), self.code, line))
         return run.returncode, run.stdout, run.stderr
 
+    def answer_grace(self):
+        """Choose no days of grace, if HQ still asks.  Return whether it did."""
+        if not self.federation.answers_grace or self.ask("members.year")["grace_from"]:
+            return False
+        self.ctl("members", "year", "grace_days=0")
+        return True
+
     def ask(self, command, seconds=10, **arguments):
         """A request of the control protocol: its result.  What chapterctl costs is saved."""
+        if command == "days.declare":
+            self.answer_grace()
         return self.ask_through(self.control, command, seconds, **arguments)
 
     def ask_through(self, control, command, seconds=10, **arguments):
@@ -321,6 +332,7 @@ class Federation:
 
     host = "127.0.0.1"
     bin = BIN  # a node may run another version than the others
+    answers_grace = True  # False: leave it to the test to choose HQ's grace period
 
     def __init__(self, name="Testing Society"):
         self.name = name

@@ -36,6 +36,7 @@ def shell(command):
 
 
 def becomes_well(node):
+    node.answer_grace()
     with contextlib.suppress(Failed):
         wait_until(lambda: "all is well" in node.ctl("status")[1], HEARD, "")
     shows(node, "status", "^%s: all is well" % node.code)
@@ -243,6 +244,7 @@ def test_backup_reminders_end():
     with Dated() as f:
         fr = f.join("fr", listen=False)
         fr.add(name="Ann")
+        f.hq.answer_grace()
         f.pass_to("2031-06-29 12:00")
         for node, code in (f.hq, "backup-due"), (fr, "backup-not-away"):
             node.ctl("backup", "--due")

@@ -27,7 +27,8 @@ def holders(node, *options):
 
 
 def notices(node):
-    return [notice["text"] for notice in node.status()["notices"]]
+    return [notice["text"] for notice in node.status()["notices"]
+            if notice["code"] != "grace-unset"]
 
 
 def test_offices():

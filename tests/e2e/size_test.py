@@ -106,7 +106,7 @@ def see_edits(f):
 
 
 def see_one_screen(f):
-    f.hq.ctl("members", "year", "ends=12-31")  # as its notice suggests
+    f.hq.ctl("members", "year", "ends=12-31", "grace_days=0")  # as its notices suggest
     for node in f.running()[:2]:
         wait_until(lambda: node.ctl("status")[1].startswith(node.code + ": all is well\n"), HEARD,
                    "the verdict of " + node.code)

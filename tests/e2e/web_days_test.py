@@ -205,6 +205,7 @@ def declare_with_classes(browser):
     browser.press("Declare a count date")
     browser.choose("#field-date", VOTE)
     browser.choose("#field-purpose", "election")
+    browser.type("#field-grace_days", "0")
     check(not browser.sees("#field-individual").is_displayed(), "an election shows rates")
     browser.press("Only paid-up members", "dialog label")
     browser.press("Also charge dues", "dialog label")

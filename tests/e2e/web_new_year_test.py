@@ -67,6 +67,9 @@ def declare_dates(browser: Browser) -> None:
     browser.press("Declare a count date")
     browser.choose("#field-date", DUES)
     browser.choose("#field-purpose", "dues")
+    equal(browser.sees("#field-grace_days").get_attribute("value"), "")
+    browser.sees("#field-grace_days-hint", "still billed")
+    browser.type("#field-grace_days", "0")
     for name, value in (("currency", "EUR"), ("individual", FULL), ("rate-student", STUDENT),
                         ("rate-chapter", CHAPTER), ("payment", PAYMENT)):
         browser.type("#field-" + name, str(value))
@@ -78,6 +81,7 @@ def declare_dates(browser: Browser) -> None:
     browser.press("Declare a count date")
     browser.choose("#field-date", VOTE)
     browser.choose("#field-purpose", "election")
+    check(not browser.all("#field-grace_days"), "HQ is asked again")
     browser.press("Only paid-up members", "dialog label")
     finish_dialog(browser, "Declare")
     browser.sees("h1", "Jan 5, 2032")

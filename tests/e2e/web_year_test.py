@@ -143,12 +143,12 @@ def invite(f, browser, code, name):
     return f.join(code, token=letter.split("chapterd join ")[1].split()[0])
 
 
-def declare(browser, date, purpose, **rates):
+def declare(browser, date, purpose, **fields):
     browser.press("Dues and elections", "#menu a")
     browser.press("Declare a count date")
     browser.choose("#field-date", date)
     browser.choose("#field-purpose", purpose)
-    for name, text in rates.items():
+    for name, text in fields.items():
         browser.type("#field-" + name, text)
     finish_dialog(browser, "Declare")
     browser.sees(".day-summary")
@@ -216,7 +216,7 @@ def test_headquarters_year():
     with Dated() as f, browser_of(f.hq) as browser:
         fill(invite(f, browser, "fr", "France"), 12)
         fill(invite(f, browser, "lu", "Luxembourg"), 3)
-        declare(browser, JULY, "dues", currency="EUR", individual="12.50")
+        declare(browser, JULY, "dues", grace_days="0", currency="EUR", individual="12.50")
         declare(browser, VOTE, "election")
         f.agree()
         f.pass_to(VOTE)

@@ -11,6 +11,8 @@ VOTER = "00000000-0000-4000-8000-000000000001"
 RATES = ["--currency", "EUR", "--rate", "individual=12.50", "--rate", "affiliate=-40"]
 
 BEFORE = [
+    ("days-declare-no-grace", "hq", ["days", "declare", JULY, *RATES], 1),
+    ("members-year-hq", "hq", ["members", "year", "grace_days=0"], 0),
     ("days-declare", "hq", ["days", "declare", JULY, *RATES], 0),
     ("days-declare-json", "hq", ["--json", "days", "declare", VOTE, "--for", "election"], 0),
     ("days-declare-soon", "hq", ["days", "declare", "2031-06-22"], 1),
@@ -83,6 +85,7 @@ WORDS = [(r"chapterdroll1\.[A-Za-z0-9_-]+", "LINE"),
 def play(run):
     """What run says of each row."""
     with Dated("Golden Society") as f:
+        f.answers_grace = False
         fr, lu, qc = f.join("fr"), f.join("lu"), f.join("qc", listen=False)
         f.nodes["none"] = Node(f, "none")
         for n in range(24):

@@ -168,6 +168,20 @@ static void pass_to_evening(int64_t left_ms)
     world.hits[FAULT_MIDNIGHT]++;
 }
 
+/* HQ declares no date before it has chosen a grace period. */
+static void choose_grace(void)
+{
+    struct mp_writer writer;
+
+    if (sim_days_grace() != YEAR_NO_GRACE)
+        return;
+    sim_begin_request(&writer, "members.year_set", 1);
+    mp_write_text(&writer, "fields");
+    mp_write_map(&writer, 1);
+    mp_write_key_uint(&writer, "grace_days", 0);
+    ask_hq(&writer);
+}
+
 void sim_days_act(const struct sim_action *action)
 {
     struct node *node = world.nodes[action->a].node;
@@ -178,6 +192,7 @@ void sim_days_act(const struct sim_action *action)
     } else if (action->kind == ACTION_CLOSE) {
         close_days();
     } else if (action->kind == ACTION_DECLARE) {
+        choose_grace();
         begin_request(&writer, "days.declare", 0, 1);
         mp_write_key_text(&writer, "purpose", "election");
         ask_hq(&writer);

@@ -29,6 +29,8 @@ static void print_year(const struct options *options, const json_t *year)
         print_line("Grace period:       %lld %s%s", json_count(year, "grace_days"),
                    json_plural(year, "grace_days", "day", "days"),
                    origin_of(year, "grace_from"));
+    else if (json_text(year, "grace_from")[0] == '\0')
+        print_line("Grace period:       not chosen yet");
     else
         print_line("Grace period:       none%s", origin_of(year, "grace_from"));
     if (json_flag(year, "is_hq"))
@@ -59,7 +61,8 @@ COMMAND(members_year, "members", "year", "[FIELD=VALUE...]",
         "  grace_days=N  keep expired members active for N days, from 0 to 365.\n"
         "  fee=WHO       who charges the members who joined at HQ: hq or chapter\n"
         "\n"
-        "Each can be none. A chapter inherits HQ's year with ends=hq grace_days=hq.\n"
+        "HQ must choose grace_days before it declares a count date. Each field can be\n"
+        "none. A chapter inherits HQ's values with ends=hq and grace_days=hq.\n"
         "A field that you leave out stays as it is, and FIELD= clears it. Only fee\n"
         "changes end dates. Lapses follow a new year from the next midnight (UTC).\n"
         "\n"

@@ -12,14 +12,25 @@ import { field, FieldError } from "./forms.js";
 import { _, date, number } from "./language.js";
 import { trouble } from "./message.js";
 import { ask } from "./server.js";
+import { asksGrace, graceField } from "./year.js";
 
 const termsOf = (day) => JSON.stringify([day.for, day.currency, day.rates, day.paid_up]);
 
 const lastCurrency = (days) => days.findLast((day) => day.currency)?.currency;
 
+/* Ask for the grace period, which headquarters must choose before it declares a date. */
+const drawGrace = (asks) => asks && graceField(_("Grace period in days"), { required: true });
+
+async function declare(when, terms, { grace_days: grace }) {
+    if (grace !== undefined) {
+        await ask("members.year_set", { fields: { grace_days: Number(grace) } });
+    }
+    await ask("days.declare", { date: when, ...terms });
+}
+
 /* Ask for a new count date and declare it.  Resolve to the date, or to undefined after Cancel. */
 export async function declareDay() {
-    const { days, earliest, latest } = await ask("days.list");
+    const [{ days, earliest, latest }, year] = await Promise.all([ask("days.list"), ask("members.year")]);
     const purpose = field("purpose", _("Purpose"), {}, Object.entries(purposes));
     const { payment } = await ask("days.show", { date: days.at(-1).date });
     const terms = await drawTerms({ payment }, purpose, lastCurrency(days));
@@ -30,7 +41,7 @@ export async function declareDay() {
             throw new FieldError("date", fillText(_("This date is already declared ({purpose}). Choose"
               + " another date, or cancel and use Edit."), { purpose: purposeOf(known) }));
         }
-        await ask("days.declare", { date: values.date, ...await terms.read(values) });
+        await declare(values.date, await terms.read(values), values);
         return values.date;
     };
 
@@ -41,13 +52,14 @@ export async function declareDay() {
                field("date", _("Date"), { type: "date", required: true, min: earliest, max: latest,
                    hint: earliest && fillText(_("{date} or later"), { date: date(earliest) }) }),
                purpose),
-            terms.drawn],
+            drawGrace(asksGrace(year)), terms.drawn],
     }))?.result;
 }
 
 /* Change the terms of a date that is not closed. */
 export async function editDay(when) {
-    const [{ days, earliest }, day] = await Promise.all([ask("days.list"), ask("days.show", { date: when })]);
+    const [{ days, earliest }, day, year] = await Promise.all(
+        [ask("days.list"), ask("days.show", { date: when }), ask("members.year")]);
     const late = when < earliest;
     const offered = Object.entries(purposes).filter(
         ([name]) => !late || (name === "election") === (day.for === "election"));
@@ -61,12 +73,12 @@ export async function editDay(when) {
             throw new Error(_("Someone has just changed this count date, so nothing was saved. Cancel, and"
               + " check the new details."));
         }
-        await ask("days.declare", { date: when, ...changed });
+        await declare(when, changed, values);
     };
 
     return openDialog({
         title: fillText(_("Edit the count date {date}"), { date: date(when) }), confirm: _("Save"), run,
-        content: [purpose, terms.drawn,
+        content: [purpose, drawGrace(asksGrace(year) && !day.for && !day.opened), terms.drawn,
                   day.currency && el("p", { class: "hint" }, _("Chapters will also see the former rates."))],
     });
 }

@@ -18,6 +18,13 @@ const nameOf = (day, parts) => new Date(`2000-${day}`).toLocaleDateString(locale
 
 const sayDay = (text, day) => fill(text, { day: nameOf(day, { month: "long", day: "numeric" }) });
 
+/* Check whether headquarters has yet to choose its grace period. */
+export const asksGrace = (year) => year.is_hq && year.grace_from === null;
+
+export const graceField = (label, attributes) => field("grace_days", label, { type: "number", min: 0, max: 365,
+    hint: _("During the grace period, expired members are still billed and may vote. With 0 days, a member whose"
+      + " renewal is entered late is missing from the counts until then."), ...attributes });
+
 function editYear(year) {
     const [month = "", day = ""] = (year.suggested_ends ?? (year.ends_from === "hq" ? "hq" : year.ends))?.split("-") ?? [];
     const months = Array.from({ length: 12 }, (unused, at) => twoDigits(at + 1))
@@ -30,9 +37,9 @@ function editYear(year) {
         } },
               [...year.is_hq ? [] : [["hq", _("Same as headquarters")]], ["", _("No common end")], ...months]),
         field("ends", _("Last day"), { type: "number", min: 1, max: 31, value: day && Number(day) }),
-        field("grace_days", _("Grace period in days (optional)"),
-              { type: "number", min: 0, max: 365, value: year.grace_from === "own" ? year.grace_days : null,
-                hint: _("Expired members stay active and are counted for this long. Then they lapse without confirmation.") }),
+        graceField(year.is_hq ? _("Grace period in days") : _("Grace period in days (optional)"),
+                   { value: year.grace_from === "own" ? year.grace_days ?? 0 : null,
+                     placeholder: year.is_hq ? null : _("Same as headquarters") }),
         !year.is_hq && field("fee", _("Members who joined at headquarters renew"), { value: year.fee ?? "",
             hint: _("By default, they renew at headquarters if they have an end date there. Their dates and statuses follow your choice at once.") }, [
             ["", _("Default")], ["hq", _("Always at headquarters")], ["chapter", _("At this chapter")]]),
@@ -42,7 +49,7 @@ function editYear(year) {
         }
         await ask("members.year_set", { fields: {
             ends: Number(values.month) ? `${values.month}-${twoDigits(Number(values.ends))}` : values.month ?? "none", fee: values.fee ?? null,
-            grace_days: values.grace_days ? Number(values.grace_days) : year.grace_from === "own" && year.grace_days === null ? "none" : null } });
+            grace_days: values.grace_days ? Number(values.grace_days) : null } });
     } });
 }
 
@@ -62,6 +69,7 @@ export async function drawYear(place, page) {
            !page.readOnly && dialogButton(_("Edit"), edit)),
         grace > 0 && el("p", {}, fill(n_("Expired members stay active for {count} day.",
                                          "Expired members stay active for {count} days.", grace), { count: number(grace) })),
+        asksGrace(year) && el("p", {}, _("No grace period has been chosen yet.")),
         page.isHq && el("p", { class: "detail" }, _("Chapters follow this unless they set their own year.")),
         year.ends_from === "hq" && el("p", { class: "detail" }, _("Same as headquarters"))));
 }

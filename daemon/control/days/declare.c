@@ -10,6 +10,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/days/payment.h"
 #include "daemon/days/result.h"
+#include "daemon/own/year.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/classes.h"
 #include "daemon/records/day_start.h"
@@ -203,6 +204,18 @@ static enum status check_date(struct request *request, const struct ledger_day *
     return OK;
 }
 
+/* The grace period decides who is counted, so no default may stand in for HQ's choice. */
+static enum status check_grace(struct request *request, int32_t date)
+{
+    if (!year_of(request->node).asks_grace ||
+        calendar_find(request->node->calendar, date) != NULL)
+        return OK;
+    return request_refuse(request, REFUSAL("grace-unset", .field = "grace_days"), REFUSED,
+                          YEAR_GRACE_REMEDY,
+                          "choose a grace period (grace_days) before you declare a count "
+                          "date. " YEAR_GRACE_PRICE);
+}
+
 /* Replace the terms, and record the rates that chapters may have relied on.  If the change is
  * late, they may also have relied on there being no dues. */
 static void set_terms(struct node *node, struct day *day, const struct day_terms *terms,
@@ -242,6 +255,8 @@ enum status control_days_declare(struct request *request, struct mp_writer *writ
         return status;
     late = terms.date < today + DAY_NOTICE_DAYS;
     if (late && (status = check_late(request, &held, &terms, today + DAY_NOTICE_DAYS)) != OK)
+        return status;
+    if ((status = check_grace(request, terms.date)) != OK)
         return status;
     if (terms.purpose != FOR_ELECTION)
         terms.no_vote.count = 0;

@@ -30,9 +30,9 @@ static const char *const fees[] = { [FEE_UNSET] = "none",
                                     [FEE_HQ] = "hq",
                                     [FEE_CHAPTER] = "chapter" };
 
-static const char *origin_of(int32_t own, struct year year)
+static const char *origin_of(int32_t own, bool inherits)
 {
-    return own != YEAR_UNSET ? "own" : year.inherited ? "hq" : NULL;
+    return own != YEAR_UNSET ? "own" : inherits ? "hq" : NULL;
 }
 
 /* Write the keys from "ends" to "is_hq". */
@@ -42,11 +42,12 @@ static void write_setting(struct mp_writer *writer, const struct node *node,
     const struct year year = year_of(node);
 
     write_day(writer, "ends", year.ends);
-    value_write_key_string(writer, "ends_from", origin_of(own.of[YEAR_ENDS], year));
+    value_write_key_string(writer, "ends_from", origin_of(own.of[YEAR_ENDS], year.inherited));
     value_write_key_string(writer, "fee", year.fee == FEE_UNSET ? NULL : fees[year.fee]);
     value_write_key_uint_if(writer, "grace_days", year.grace_days != YEAR_NO_GRACE,
                             (uint64_t)year.grace_days);
-    value_write_key_string(writer, "grace_from", origin_of(own.of[YEAR_GRACE], year));
+    value_write_key_string(writer, "grace_from",
+                           origin_of(own.of[YEAR_GRACE], !node->self->is_hq));
     mp_write_key_bool(writer, "is_hq", node->self->is_hq);
 }
 
@@ -163,9 +164,6 @@ static enum status read_setting(struct request *request, int32_t own[YEAR_KEYS])
     for (size_t i = 0; is_hq && i < COUNT_OF(names); i++)
         if (says(fields, names[i], "hq") || says(fields, names[i], "chapter"))
             return form_wrong(request, names[i], "can have this value only at a chapter");
-    if (says(fields, "grace_days", "hq") &&
-        (own[YEAR_ENDS] != YEAR_UNSET || own[YEAR_OPT_IN] != YEAR_UNSET))
-        return form_wrong(request, "grace_days", "can be hq only together with ends=hq");
     return OK;
 }
 
