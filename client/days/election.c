@@ -301,13 +301,24 @@ static json_int_t share_of(json_int_t voters, struct share share)
     return (voters * share.numerator + share.denominator - 1) / share.denominator;
 }
 
+/* HQ cannot find the duplicates among the voters of a chapter that withholds them. */
+static bool has_each_person_once(const json_t *list)
+{
+    const json_t *chapters = json_object_get(list, "chapters");
+
+    JSON_FOR_EACH (chapter, chapters)
+        if (json_flag(chapter, "withholds"))
+            return false;
+    return list != NULL;
+}
+
 json_t *election_quorum(const struct electorate *electorate, const json_t *day,
                         struct share share)
 {
     const json_t *chapters = json_object_get(day, "chapters");
-    const json_int_t voters = (json_int_t)voters_in(electorate, day);
     const json_t *list = json_object_get(day, "voter_list");
-    const json_int_t people = (json_int_t)voters_in(electorate, list);
+    const json_int_t voters = (json_int_t)voters_in(electorate, list != NULL ? list : day);
+    const json_int_t quorum = share_of(voters, share);
     json_t *without = json_array();
     uint64_t expired = 0;
 
@@ -319,14 +330,14 @@ json_t *election_quorum(const struct electorate *electorate, const json_t *day,
             expired += (uint32_t)json_count(chapter, "lapses_waiting");
     }
     return json_pack(
-        "{sssIsIsosIsIsO?sosO?so*}", "date", json_text(day, "date"), "individuals",
-        json_count(day, "individuals"), "quorum", share_of(voters, share), "without_roll",
+        "{sssIsIsbsosIsIsO?sosO?so*}", "date", json_text(day, "date"), "individuals",
+        json_count(day, "individuals"), "quorum", quorum, "at_most", !has_each_person_once(list), "without_roll",
         without, "voters", voters, "lapses_waiting", (json_int_t)expired, "lapses_unknown",
         json_object_get(day, "lapses_unknown"), "roll_in_doubt", rolls_in_doubt(day),
         "without_classes", json_object_get(day, "without_classes"), "listed",
         list == NULL
             ? NULL
-            : json_pack("{sIsI}", "voters", people, "quorum", share_of(people, share)));
+            : json_pack("{sIsI}", "voters", voters, "quorum", quorum));
 }
 
 enum exit_code election_get_day(struct session *session, const char *date, json_t **out_day)

@@ -21,6 +21,7 @@
 void voters_done(struct voters *voters)
 {
     free(voters->list);
+    id_table_done(&voters->seen);
     memset(voters, 0, sizeof *voters);
 }
 
@@ -58,11 +59,20 @@ static void follow_ended_link(struct node *node, const struct change *record,
     }
 }
 
+/* Get the id of a person, which is that of HQ's record if there is one.  Return true if so. */
+static bool read_person_id(const struct change *record, uint8_t out[ID_SIZE])
+{
+    if (uuid_parse(mp_map_text(record->value[TIER_HQ], HQ_ID_FIELD), out))
+        return true;
+    memcpy(out, record->id, ID_SIZE);
+    return false;
+}
+
 /* Entries are one person if they had the same name and address, or if their records have been
- * merged or linked since.  `seen` maps both kinds of key to an index. */
+ * merged or linked since. */
 static enum status add_voter(struct node *node, uint32_t feed,
                              const struct counted_entry *entry, size_t home,
-                             struct id_table *seen, struct voters_chapter *chapter,
+                             struct voters_chapter *chapter,
                              struct voters *out)
 {
     union {
@@ -71,6 +81,7 @@ static enum status add_voter(struct node *node, uint32_t feed,
     } first = { .bytes = { 0 } };
     struct voter *grown =
         array_grow(out->list, sizeof *grown, out->count, &out->capacity, 1024);
+    struct id_table *seen = &out->seen;
     struct change record = { .tiers = 0 };
     uint8_t keys[2][ID_SIZE];
     enum status status = OK;
@@ -97,9 +108,7 @@ static enum status add_voter(struct node *node, uint32_t feed,
     if (fate == ENTRY_IS_REMOVED)
         voter->feed = NO_PEER;
     memcpy(voter->id, record.id, ID_SIZE);
-    if (!uuid_parse(mp_map_text(values[TIER_HQ], HQ_ID_FIELD), keys[0]))
-        memcpy(keys[0], record.id, ID_SIZE);
-    else
+    if (read_person_id(&record, keys[0]))
         follow_ended_link(node, &record, keys[0], voter);
     if (!(entry->flags & ENTRY_NAMELESS) || !member_index_key(BY_HASH, values, keys[1]))
         memcpy(keys[1], entry->person, ID_SIZE);
@@ -126,9 +135,9 @@ static enum status add_voter(struct node *node, uint32_t feed,
 }
 
 /* Give removed voters the feed's records that have their name and address. */
-static enum status find_removed(struct node *node, uint32_t feed, const struct id_table *seen,
-                                struct voters *voters)
+static enum status find_removed(struct node *node, uint32_t feed, struct voters *voters)
 {
+    const struct id_table *seen = &voters->seen;
     CLEANUP(member_scan_close)
     struct member_scan scan = member_scan_feed(node, feed);
     const struct id_entry *same;
@@ -178,7 +187,6 @@ static size_t home_of(struct node *node, const struct day *day, size_t index,
 
 enum status voters_list(struct node *node, const struct day *day, struct voters *out)
 {
-    CLEANUP(id_table_done) struct id_table seen = { 0 };
     const struct day_terms *terms = &day->result.terms;
     bool has_removed = false;
     enum status status;
@@ -210,7 +218,7 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
             chapter->uncertain += (list.entries[at].flags & ENTRY_UNCERTAIN) != 0;
             if ((list.entries[at].flags & ENTRY_VOTES) &&
                 (status = add_voter(node, feed, &list.entries[at],
-                                    home_of(node, day, i, list, at), &seen, chapter, out)) !=
+                                    home_of(node, day, i, list, at), chapter, out)) !=
                     OK)
                 return status;
         }
@@ -228,8 +236,30 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
     }
     for (uint32_t feed = 0; has_removed && feed < node->feeds->replica.feed_count; feed++)
         if (counted_as(node, feed) == COUNTED_IN_TOTAL &&
-            (status = find_removed(node, feed, &seen, out)) != OK)
+            (status = find_removed(node, feed, out)) != OK)
             return status;
     out->date = terms->date;
+    return OK;
+}
+
+enum status voters_find(struct node *node, const struct voters *voters, uint32_t feed,
+                        const uint8_t id[ID_SIZE], size_t *out_index)
+{
+    struct change record;
+    uint8_t key[ID_SIZE];
+    const enum status status = typed_records_read(node, feed, RECORD_MEMBER, id, &record);
+
+    if (status != OK)
+        return status;
+    const struct slice values[TIERS_ALL] = { record.value[0], record.value[1] };
+
+    (void)read_person_id(&record, key);
+    const struct id_entry *same = id_table_next(&voters->seen, key, NULL);
+
+    if (same == NULL && member_index_key(BY_HASH, values, key))
+        same = id_table_next(&voters->seen, key, NULL);
+    if (same == NULL)
+        return NOT_FOUND;
+    memcpy(out_index, same->id, sizeof *out_index);
     return OK;
 }

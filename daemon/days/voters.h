@@ -6,6 +6,7 @@
 #ifndef CHAPTERD_DAYS_VOTERS_H
 #define CHAPTERD_DAYS_VOTERS_H
 
+#include "daemon/own/id_table.h"
 #include "proto/members/day.h"
 
 struct node;
@@ -24,6 +25,7 @@ struct voters {
         size_t home; /* the participant in whose row the person is counted and billed */
     } *list;
     size_t count, capacity;
+    struct id_table seen; /* a person's id, and the hash of the name and address -> an index */
     size_t hq; /* its index among the participants */
     uint32_t listed;
     uint32_t total[KINDS]; /* those listed, and those of the chapters that withhold */
@@ -40,6 +42,10 @@ struct voters {
 /* `out` starts as zeros.  Call voters_done() even after a failure. */
 enum status voters_list(struct node *node, const struct day *day,
                         struct voters *out) MUST_CHECK;
+/* Find the index of the voter for whom any present record of a feed stands.  Returns NOT_FOUND
+ * if that person does not vote. */
+enum status voters_find(struct node *node, const struct voters *voters, uint32_t feed,
+                        const uint8_t id[ID_SIZE], size_t *out_index) MUST_CHECK;
 void voters_done(struct voters *voters);
 
 #endif

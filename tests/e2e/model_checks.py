@@ -280,6 +280,7 @@ def compare_all_voters(w, count, terms):
     for row in reply["voter_list"]["chapters"]:
         equal("voters of %(chapter)s found at HQ" % row, row["found"],
               sum(m.office == row["chapter"] for m in voters))
+    return reply["members"]
 
 
 def compare_dues(w, count, terms):
@@ -320,13 +321,15 @@ def compare_election(w, count, terms):
         wrong = sorted(names.get(key, key) for key in found ^ (wanted & {*w.ids[code].values()}))
         equal("people wrongly on or off the roll of %s for %s" % (code, date), wrong, [], wrong)
         equal("size of the roll of %s for %s" % (code, date), len(roll), len(wanted))
-    compare_all_voters(w, count, terms)
+    listed = compare_all_voters(w, count, terms)
     share = w.random.choice(["1/3", "2/3", "1/2"])
     voters = sum(m.kind == "individual" and terms.votes(m) for m in count.members)
     found = w.f.nodes[w.random.choice(w.online())].json("roll", "quorum", date, share)
+    w.results["voters for " + date] = voters
+    if "listed" in found:
+        voters = sum(row["kind"] == "individual" for row in listed)
     equal("voters and quorum of %s for %s" % (share, date), (found["voters"], found["quorum"]),
           (voters, math.ceil(voters * Fraction(share))))
-    w.results["voters for " + date] = found["voters"]
     w.seen["roll"] += 1
     w.seen["class without a vote"] += any(m.member_class in terms.no_vote for m in count.members)
     w.seen["expired members without a vote"] += terms.paid_up and any(

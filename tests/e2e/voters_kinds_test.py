@@ -34,7 +34,7 @@ def test_an_individual_who_is_an_affiliate_elsewhere():
         equal(voters(hq), ["Kim", "Lou", "Max"])
         equal(voters(hq, "--kind", "individual"), ["Kim", "Lou"])
         equal(voters(hq, "--kind", "affiliate"), ["Max"])
-        equal(hq.json("roll", "quorum", DAY, "1/2")["listed"]["voters"], 2)
+        equal(hq.json("roll", "quorum", DAY, "1/2")["voters"], 2)
 
 
 if __name__ == "__main__":

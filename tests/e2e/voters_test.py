@@ -105,7 +105,13 @@ def test_review_and_list():
               {"Bob": "1"})
         check("9 signed, 1 repeated, 0 erased since, 8 listed" in err, err)
         quorum = hq.json("roll", "quorum", DAY, "1/2")
-        equal((quorum["quorum"], quorum["listed"]), (5, {"voters": 8, "quorum": 4}))
+        equal([quorum[key] for key in ("quorum", "voters", "at_most", "listed")],
+              [4, 8, False, {"voters": 8, "quorum": 4}])
+        told = hq.ctl("roll", "quorum", DAY, "1/2")[1]
+        check(told.startswith("the quorum is 4 of the 8 voters") and "5 of" not in told, told)
+        f.agree()
+        equal(fr.json("roll", "quorum", DAY, "1/2")["at_most"], True)
+        says(fr, ["roll", "quorum", DAY, "1/2"], "is at most 5 of at most 9 voters")
         code, out, _ = hq.ctl("roll", "export", DAY, "--all", "--for", "belenios", check=False)
         equal((code, len(out.split())), (4, 7))
         refused(fr, ["roll", "export", DAY, "--all"], "only HQ")
@@ -130,7 +136,7 @@ def test_review_and_list():
         de.ctl("tiers", "set", "name=chapter")
         f.hq_has_all()
         equal(names(hq, 4), "? Ann Bob Ida Lea Life")
-        equal(hq.json("roll", "quorum", DAY, "1/2")["listed"]["voters"], 6)
+        equal(hq.json("roll", "quorum", DAY, "1/2")["voters"], 6)
 
 
 def test_a_restored_hq_knows_what_is_uncertain():
@@ -191,7 +197,7 @@ def test_hq_is_off_and_chapters_withhold():
         err = voters(hq, 4)[1]
         for part in "de withholds", "lu withholds", "fr has 4 voters, and HQ found 3":
             check(part in err, err)
-        equal(hq.json("roll", "quorum", DAY, "1/2")["listed"]["voters"], 5)
+        says(hq, ["roll", "quorum", DAY, "1/2"], "at most 3 of at most 5 voters")
         de.ctl("tiers", "set", "name=hq")
         f.hurry_until(lambda: "de1" in names(hq, 4), MENDED, "de shares its names")
 

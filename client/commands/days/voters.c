@@ -251,20 +251,17 @@ static void print_quorum(const struct options *options, const struct electorate 
 {
     const json_t *without = json_object_get(result, "without_roll");
     const json_t *doubted = json_object_get(result, "roll_in_doubt");
-    const json_t *listed = json_object_get(result, "listed");
+    const json_t *list = json_object_get(day, "voter_list");
+    const bool at_most = json_flag(result, "at_most");
 
-    print_line("the quorum is %lld of the %lld %s counted on %s", json_count(result, "quorum"),
-               json_count(result, "voters"),
-               electorate->chosen ||
-                       json_count(result, "voters") != json_count(result, "individuals")
-                   ? json_plural(result, "voters", "voter", "voters")
-                   : json_plural(result, "voters", "individual", "individuals"),
+    print_line("the quorum is %s%lld of %s %lld %s on %s", at_most ? "at most " : "",
+               json_count(result, "quorum"), at_most ? "at most" : "the",
+               json_count(result, "voters"), json_plural(result, "voters", "voter", "voters"),
                json_text(result, "date"));
-    if (listed != NULL) {
-        print_line("with each person once, as in roll export --all, it is %lld of %lld",
-                   json_count(listed, "quorum"), json_count(listed, "voters"));
-        (void)report_list(options, json_object_get(day, "voter_list"));
-    }
+    if (list != NULL)
+        (void)report_list(options, list);
+    else
+        print_line("only HQ's list of the voters of an election has each person once");
     day_note_no_vote(options, day);
     day_note_without_classes(options, day);
     day_note_expired_voters(options, election_expired(electorate, day));
@@ -284,16 +281,14 @@ static void print_quorum(const struct options *options, const struct electorate 
         print_line("%s may have lost its voter roll in a recovery after the count, but is "
                    "included in this figure. To find out, ask it to run chapterctl status.",
                    json_string_value(json_array_get(doubted, i)));
-    if (listed == NULL)
-        report_notice(options, "A person who joined two chapters directly is counted twice. At "
-                               "HQ, this command also gives the quorum with each person once.");
 }
 
 COMMAND(roll_quorum, "roll", "quorum", "DATE SHARE [--kind K...]",
         "compute the quorum for an election", COMMAND_READS, WORDS(2, 2),
         "Computes SHARE of the individual members who had a vote on a count date, rounded\n"
         "up. SHARE is a percentage such as 10% or a fraction such as 2/3. HQ must have\n"
-        "closed the date.\n"
+        "closed the date. At HQ, each person counts once. A chapter cannot see who is in\n"
+        "two chapters, so it gives an upper limit.\n"
         "\n"
         "  --kind K  count the members of this kind instead. Repeat the option for each\n"
         "            kind that may vote.\n"

@@ -62,10 +62,11 @@ function quorumPart({ day, nameOf, voting }) {
                 markField(input, _("Enter a share above 0% and at most 100%."));
             }
         }
-        return [figures([_("Voters in the federation"), (all.listed ?? all).voters],
-                        [_("Quorum"), (wanted.listed ?? wanted).quorum]),
-                el("p", { class: "hint" }, all.listed ? _("The quorum is rounded up. Each person counts once.")
-                    : _("The quorum is rounded up. A person who joined two chapters directly is counted twice.")),
+        return [figures([_("Voters in the federation"), all.voters], [_("Quorum"), wanted.quorum]),
+                el("p", { class: "hint" }, all.at_most
+                    ? _("These figures are upper limits, because headquarters lacks some voters' names and cannot"
+                      + " tell who is in two chapters.")
+                    : _("The quorum is rounded up. Each person counts once.")),
                 drawNotes(noteChapters(_("{names}: included in these figures, but without a voter roll. These"
                   + " members cannot get proofs."), all.without_roll, nameOf),
                           noteChapters(_("{names}: the voter roll may have been lost in a recovery after the"
