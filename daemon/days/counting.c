@@ -84,20 +84,6 @@ bool counting_is_member(struct node *node, const struct change *row)
 
 /* --- homes -------------------------------------------------------------------------------- */
 
-/* Work out whom the chapter lapses before it counts.  A large group waits, and is counted. */
-static enum status read_lapses(struct walk *walk, uint32_t feed, struct lapse_rule *rule)
-{
-    CLEANUP(member_scan_close) struct member_scan scan = member_scan_feed(walk->node, feed);
-    struct lapse_member dates;
-
-    lapse_rule_init(rule, walk->counting->homes_on, walk->years[feed]);
-    while (member_scan_next(&scan))
-        if ((scan.row.tiers & TIERS_FEDERATION) &&
-            lapse_survey_dates(scan.txn, &scan.row, &dates))
-            scan.status = lapse_rule_add(rule, dates, 1);
-    return member_scan_result(&scan) == OK ? lapse_rule_close(rule) : member_scan_result(&scan);
-}
-
 /* These are the likenesses about which a chapter asks its operator (matching.c). */
 static const enum member_key likenesses[] = { BY_ADDRESS, BY_NAME };
 
@@ -124,17 +110,17 @@ static enum status index_likenesses(struct walk *walk, uint32_t feed, const uint
     return status;
 }
 
-static enum status index_row(struct walk *walk, uint32_t feed, const struct lapse_rule *lapses,
-                             const struct change *row)
+static enum status index_row(struct walk *walk, uint32_t feed, const struct change *row)
 {
-    struct lapse_member dates;
+    const struct lapse_rule lapses = { walk->counting->homes_on, walk->years[feed] };
+    int32_t expires;
     const char *code = walk->node->feeds->list[feed]->stored.origin;
     struct slice values[TIERS_ALL];
     const struct member_facts facts = read_row(row, values);
     /* A row that was linked after midnight is still unlinked in the chapter's tally. */
     const bool is_counted = counts(facts)
-                                ? lapse_survey_dates(&walk->node->turn->txn, row, &dates) &&
-                                      lapse_rule_judge(lapses, dates) != LAPSE_DUE
+                                ? lapse_survey_expiry(&walk->node->turn->txn, row, &expires) &&
+                                      lapse_rule_judge(lapses, expires) != LAPSE_DUE
                                 : link_state_of(values[TIER_HQ]).since_s >=
                                       (uint64_t)date_midnight(walk->counting->date);
     uint8_t key[ID_SIZE];
@@ -167,12 +153,10 @@ static enum status index_chapter(struct walk *walk, uint32_t feed)
         counted_as(walk->node, feed) != COUNTED_IN_TOTAL)
         return OK;
     CLEANUP(member_scan_close) struct member_scan scan = member_scan_feed(walk->node, feed);
-    CLEANUP(lapse_rule_done) struct lapse_rule lapses = { 0 };
 
     walk->years[feed] = year_of_feed(walk->node, feed);
-    scan.status = read_lapses(walk, feed, &lapses);
     while (member_scan_next(&scan))
-        scan.status = index_row(walk, feed, &lapses, &scan.row);
+        scan.status = index_row(walk, feed, &scan.row);
     return member_scan_result(&scan);
 }
 

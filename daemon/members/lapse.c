@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* lapse.c - Mark this chapter's active members as lapsed once their `expires` date has passed.
  *
- * A job reads the members twice.  The first pass gives them to the rule (lapse_rule.h), and the
- * second lapses those that the rule or the operator allows.  Between jobs, the figures for
- * `status` come from a survey (own/lapse_survey.h). */
+ * A job reads the members once, and lapses those that the rule (lapse_rule.h) or the operator
+ * allows.  Between jobs, the figures for `status` come from a survey (own/lapse_survey.h). */
 #include "daemon/members/lapse.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
@@ -31,6 +30,7 @@
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 #include "proto/members/day.h"
+#include "proto/members/guard.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,7 +43,6 @@
 #define SURVEY_MEMBERS_PER_MS 10 /* the pause after a scan grows with the work */
 
 enum lapse_cause { CAUSE_DAILY, CAUSE_EDIT, CAUSE_COUNT, CAUSE_DRY_RUN };
-enum lapse_phase { LAPSE_QUEUED, LAPSE_COUNTING, LAPSE_WRITING };
 
 struct lapse_job {
     struct job job;
@@ -54,7 +53,7 @@ struct lapse_job {
     bool provisional;
     bool follows_hq; /* also end the linked members whose record at HQ has ended (R23.8) */
     const char *who;
-    enum lapse_phase phase;
+    bool started;
     struct lapse_rule rule;
     uint64_t reached;      /* progress through this node's feed, up to `last` */
     uint64_t last;         /* end of the feed at the start; lapses are written after it */
@@ -73,34 +72,29 @@ struct due_members {
 
 /* --- reading the members ------------------------------------------------------------------ */
 
-static bool may_lapse(const struct lapse_job *job, struct lapse_member member)
-{
-    const enum lapse_verdict verdict = lapse_rule_judge(&job->rule, member);
-
-    return verdict == LAPSE_DUE || (verdict == LAPSE_WAITS && job->confirmed);
-}
-
-/* Scan up to ROWS_PER_SLICE of this node's rows.  If `due` is NULL, add the active members to
- * the rule.  Otherwise add those who may lapse to `due`.  Sets `*out_more` if rows remain. */
+/* Scan up to ROWS_PER_SLICE of this node's rows, and add the members who may lapse to `due`.
+ * Sets `*out_more` if rows remain. */
 static enum status scan_slice(struct node *node, struct lapse_job *job, struct due_members *due,
                               bool *out_more)
 {
     CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(node, TIERS_BOTH);
-    struct lapse_member member;
+    int32_t expires;
 
     *out_more = false;
     if (turn_read(node) == NULL)
         return node->turn->error;
     member_scan_limit(&scan, &job->reached, job->last, ROWS_PER_SLICE);
-    while ((due == NULL || due->count < LAPSES_PER_SLICE) && member_scan_next(&scan)) {
-        if (!lapse_survey_dates(scan.txn, &scan.row, &member))
+    while (due->count < LAPSES_PER_SLICE && member_scan_next(&scan)) {
+        if (!lapse_survey_expiry(scan.txn, &scan.row, &expires))
             continue;
-        if (due == NULL) {
-            scan.status = lapse_rule_add(&job->rule, member, 1);
-        } else if (may_lapse(job, member)) {
+        const enum lapse_verdict verdict = lapse_rule_judge(job->rule, expires);
+
+        job->result.in_grace += verdict == LAPSE_IN_GRACE;
+        job->result.due += verdict == LAPSE_DUE || verdict == LAPSE_WAITS;
+        if (verdict == LAPSE_DUE || (verdict == LAPSE_WAITS && job->confirmed)) {
             memcpy(due->ids[due->count++], scan.row.id, ID_SIZE);
         } else if (job->follows_hq && link_facts_ended_by(node, &scan.row, job->rule.date)) {
-            job->result.lapsed += member.expires < job->rule.date;
+            job->result.lapsed += verdict != LAPSE_VALID;
             due->follows_hq[due->count] = true;
             memcpy(due->ids[due->count++], scan.row.id, ID_SIZE);
         }
@@ -109,37 +103,12 @@ static enum status scan_slice(struct node *node, struct lapse_job *job, struct d
     return *out_more ? OK : member_scan_result(&scan);
 }
 
-/* Do one slice of the first pass, and close the rule after the last. */
-static enum status count_members(struct node *node, struct lapse_job *job, bool *out_more)
-{
-    enum status status;
-
-    if (job->phase == LAPSE_QUEUED) {
-        job->phase = LAPSE_COUNTING;
-        job->last = feeds_own_mark(node)->seq;
-    }
-    if ((status = scan_slice(node, job, NULL, out_more)) != OK || *out_more)
-        return status;
-    return lapse_rule_close(&job->rule);
-}
-
-static void note_figures(struct node *node, const struct lapse_rule *rule, uint64_t waiting)
-{
-    if (waiting != 0 && node->lapse->asked != waiting)
-        log_event(LOG_WARNING,
-                  "event=lapse_asks due=%llu active=%llu remedy=\"if that many memberships "
-                  "have really expired, run chapterctl members lapse --confirm\"",
-                  (unsigned long long)waiting, (unsigned long long)rule->active);
-    node->lapse->asked = waiting;
-    node->lapse->in_grace = rule->in_grace;
-}
-
 /* --- lapsing ------------------------------------------------------------------------------ */
 
 static bool has_started_job(const struct node *node)
 {
     for (const struct job *job = node->jobs->first; job != NULL; job = job->next)
-        if (job->kind == &job_lapse && ((const struct lapse_job *)job)->phase != LAPSE_QUEUED)
+        if (job->kind == &job_lapse && ((const struct lapse_job *)job)->started)
             return true;
     return false;
 }
@@ -156,22 +125,17 @@ static bool may_start(const struct node *node, const struct lapse_job *job)
     return (!node->day_start->counting || job->cause == CAUSE_COUNT) && !has_started_job(node);
 }
 
-static bool count_slice(struct node *node, struct lapse_job *job)
+static void start(struct node *node, struct lapse_job *job)
 {
-    bool more = false;
-
-    if (job->phase == LAPSE_QUEUED && !may_start(node, job)) {
+    if (!may_start(node, job)) {
         job->job.resume_ms = turn_now(node) + DAY_START_RETRY_MS;
-        return false;
+        return;
     }
-    /* The first pass must include the changes of this turn. */
-    if ((job->phase == LAPSE_QUEUED && turn_check(node, batch_seal(node)) != OK) ||
-        turn_check(node, count_members(node, job, &more)) != OK || more)
-        return false;
-    job->phase = LAPSE_WRITING;
-    job->reached = 0;
-    job->kept_reached = 0;
-    return false;
+    /* The scan must include the changes of this turn. */
+    if (turn_check(node, batch_seal(node)) != OK)
+        return;
+    job->started = true;
+    job->last = feeds_own_mark(node)->seq;
 }
 
 /* Change nothing but the status.  For NULL, the gate derives it from HQ's record.  A refusal is
@@ -340,8 +304,7 @@ static bool write_slice(struct node *node, struct lapse_job *job)
         return true;
     job->kept_reached = job->reached;
     job->kept_result = job->result;
-    if ((job->follows_hq || job->rule.overdue > (job->confirmed ? 0 : job->rule.waiting)) &&
-        turn_check(node, scan_slice(node, job, &due, &more)) != OK)
+    if (turn_check(node, scan_slice(node, job, &due, &more)) != OK)
         return false;
     if (job->cause == CAUSE_DRY_RUN)
         list_all(job, &due);
@@ -359,7 +322,9 @@ static bool lapse_slice(struct node *node, struct job *base)
 {
     struct lapse_job *job = (struct lapse_job *)base;
 
-    return job->phase == LAPSE_WRITING ? write_slice(node, job) : count_slice(node, job);
+    if (!job->started)
+        start(node, job);
+    return job->started && write_slice(node, job);
 }
 
 static void lapse_undo(struct node *node, struct job *base)
@@ -369,21 +334,17 @@ static void lapse_undo(struct node *node, struct job *base)
     (void)node;
     job->reached = job->kept_reached;
     job->result = job->kept_result;
-    /* Nothing is written yet, and the members that were counted may have been rolled back. */
-    if (job->reached == 0) {
-        job->phase = LAPSE_QUEUED;
-        lapse_rule_done(&job->rule);
-    }
+    /* Nothing is written yet, and the end of the feed may have been rolled back. */
+    if (job->reached == 0)
+        job->started = false;
 }
 
 static void lapse_end(struct node *node, struct job *base)
 {
     struct lapse_job *job = (struct lapse_job *)base;
 
-    job->result.due = job->rule.overdue;
-    job->result.in_grace = job->rule.in_grace;
     if (job->result.status == OK && (job->cause == CAUSE_DAILY || job->cause == CAUSE_EDIT)) {
-        note_figures(node, &job->rule, job->confirmed ? 0 : job->rule.waiting);
+        node->lapse->in_grace = job->result.in_grace;
         node->lapse->applied = job->rule.date;
     }
     if (job->result.lapsed != 0 && job->cause != CAUSE_DRY_RUN)
@@ -393,16 +354,8 @@ static void lapse_end(struct node *node, struct job *base)
         job->done(node, job->context, &job->result);
 }
 
-static void lapse_release(struct job *base)
-{
-    struct lapse_job *job = (struct lapse_job *)base;
-
-    lapse_rule_done(&job->rule);
-    free(job);
-}
-
 const struct job_kind job_lapse = {
-    .slice = lapse_slice, .undo = lapse_undo, .end = lapse_end, .release = lapse_release
+    .slice = lapse_slice, .undo = lapse_undo, .end = lapse_end, .release = jobs_release
 };
 
 static enum status add_job(struct node *node, const struct lapse_job *model, int32_t date)
@@ -413,7 +366,7 @@ static enum status add_job(struct node *node, const struct lapse_job *model, int
     if (job == NULL)
         return NO_MEMORY;
     *job = *model;
-    lapse_rule_init(&job->rule, date, year_of(node));
+    job->rule = (struct lapse_rule){ date, year_of(node) };
     if ((status = jobs_add(node, &job->job)) != OK)
         free(job);
     return status;
@@ -496,25 +449,21 @@ static bool needs_scan(const struct node *node, int32_t today)
     const struct lapse_survey *survey = node->lapse_survey;
     const struct year year = year_of(node);
 
-    return today != survey->today || year.ends != survey->all.year.ends ||
-           year.grace_days != survey->all.year.grace_days ||
-           year.unconfirmed != survey->all.year.unconfirmed || lapse_survey_is_outdated(node);
+    return today != survey->rule.date || year.ends != survey->rule.year.ends ||
+           year.grace_days != survey->rule.year.grace_days ||
+           year.unconfirmed != survey->rule.year.unconfirmed || lapse_survey_is_outdated(node);
 }
 
-static enum status note_survey(struct node *node, int32_t ahead)
+/* Where memberships end all year round, a few end in every week. */
+static void note_figures(struct node *node, struct lapse_figures now, int32_t ahead)
 {
-    CLEANUP(lapse_rule_done) struct lapse_rule now = { 0 };
-    CLEANUP(lapse_rule_done) struct lapse_rule then = { 0 };
     const struct lapse_survey *survey = node->lapse_survey;
-    enum status status;
+    const uint64_t ending =
+        ahead == 0 ? 0 : lapse_survey_figures(survey, ahead).of[LAPSE_DUE] - now.of[LAPSE_DUE];
 
-    if ((status = lapse_survey_rule(survey, survey->today, &now)) != OK ||
-        (ahead != 0 && (status = lapse_survey_rule(survey, ahead, &then)) != OK))
-        return status;
-    note_figures(node, &now, now.waiting);
-    node->lapse->foreseen = then.waiting > now.waiting ? then.waiting - now.waiting : 0;
+    node->lapse->in_grace = now.of[LAPSE_IN_GRACE];
+    node->lapse->foreseen = guard_is_exceeded(ending, now.active) ? ending : 0;
     node->lapse->suggested_ends = lapse_survey_habit(survey).ends;
-    return OK;
 }
 
 /* An unreadable row just ends the survey, because a warning is not worth failing the turn. */
@@ -527,11 +476,15 @@ static void survey_slice(struct node *node, int32_t ahead)
 
     if (status == AGAIN)
         return;
+    const struct lapse_figures now = lapse_survey_figures(survey, survey->rule.date);
+
     lapse->foreseen_date = ahead;
     lapse->survey_due = false;
     lapse->survey_at_ms = turn_now(node) + SURVEY_PAUSE_MS +
-                          (scans ? (int64_t)(survey->all.active / SURVEY_MEMBERS_PER_MS) : 0);
-    if (status != OK || note_survey(node, ahead) != OK)
+                          (scans ? (int64_t)(now.active / SURVEY_MEMBERS_PER_MS) : 0);
+    if (status == OK)
+        note_figures(node, now, ahead);
+    else
         lapse_survey_stop(survey);
 }
 

@@ -3,7 +3,7 @@
  *
  * The work runs as a background job.  It starts once a day, and when the operator runs
  * `chapterctl members lapse`.  It also starts on each day of an official member count (a count
- * date).  lapse_rule.h decides who lapses, and who waits until the operator confirms. */
+ * date).  lapse_rule.h decides who lapses. */
 #ifndef CHAPTERD_MEMBERS_LAPSE_H
 #define CHAPTERD_MEMBERS_LAPSE_H
 
@@ -23,11 +23,8 @@ struct provisional;
 struct lapse {
     /* The date for which a job last applied the rule, other than for a count. */
     int32_t applied;
-    /* The number of expired members that the operator has been asked to confirm; 0 if none. */
-    uint64_t asked;
     uint64_t in_grace; /* expired members whose grace period is not over */
-    /* The number of further members who will need confirmation by a count date in the coming
-     * week. */
+    /* The number of members who will lapse by a count date in the coming week; 0 if few. */
     uint64_t foreseen;
     int32_t foreseen_date; /* that count date; 0 if there is none */
     int32_t
@@ -47,7 +44,7 @@ struct lapse_result {
 
 /* What the operator asks for. */
 struct lapse_order {
-    const char *confirmed_by; /* not NULL: include the members who need confirmation */
+    const char *confirmed_by; /* not NULL: include the lapses that wait after a restore */
     /* Not NULL: change nothing, and store the first LAPSE_LISTED_MAX ids here instead. */
     uint8_t (*listed)[ID_SIZE];
 };

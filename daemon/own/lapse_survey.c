@@ -11,75 +11,103 @@
 #include "proto/base/date.h"
 #include "proto/members/application.h"
 
-/* --- a member's dates --------------------------------------------------------------------- */
+#include <stdlib.h>
 
-/* Read the dates of a member with these values.  Returns false unless the member is active. */
-static bool read_dates(enum record_type type, const struct slice values[TIERS_ALL],
-                       struct lapse_member *out)
+#define FIRST_CAPACITY 64
+
+/* --- a member's end date ------------------------------------------------------------------ */
+
+/* Read the end date of a member with these values.  Returns false unless the member is active. */
+static bool read_expiry(enum record_type type, const struct slice values[TIERS_ALL],
+                        int32_t *out_expires)
 {
     const struct slice value = values[TIER_FEDERATION];
     struct member_facts facts;
-    uint64_t updated_s = 0;
 
     if (type != RECORD_MEMBER || value.size == 0 || value_is_removal(value))
         return false;
     member_facts_of(value, &facts);
     if (facts.kind == KIND_NONE || facts.status != MEMBER_ACTIVE)
         return false;
-    (void)mp_map_get_uint(value, "updated", &updated_s);
-    out->changed =
-        updated_s / DATE_SECONDS < DATE_MAX ? (int32_t)(updated_s / DATE_SECONDS) : DATE_MAX;
-    if (hq_link_is_linked(facts.hq_link)) {
-        const struct link_state link = link_state_of(values[TIER_HQ]);
-
-        out->changed = link.known && !link.held ? LAPSE_UNGUARDED : out->changed;
-    }
     /* A member whom HQ charges lapses when HQ's record does. */
-    if (!date_parse(history_text(values, "expires"), &out->expires) ||
+    if (!date_parse(history_text(values, "expires"), out_expires) ||
         (facts.hq_link != HQ_LINK_NONE &&
          history_field(values, slice_of_text(LAYER_OWN "expires")).size != 0))
-        out->expires = LAPSE_NEVER;
+        *out_expires = LAPSE_NEVER;
     return true;
 }
 
-bool lapse_survey_dates(struct store_txn *txn, const struct change *row,
-                        struct lapse_member *out)
+bool lapse_survey_expiry(struct store_txn *txn, const struct change *row, int32_t *out_expires)
 {
     struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
 
     FOR_TIERS (tier, row->tiers)
         values[tier] = row->value[tier];
-    if (!read_dates(row->type, values, out))
+    if (!read_expiry(row->type, values, out_expires))
         return false;
     /* The chapter may keep the end date in any tier. */
-    if (out->expires == LAPSE_NEVER &&
+    if (*out_expires == LAPSE_NEVER &&
         store_get_private(txn, row->id, &values[TIER_CHAPTER]) == OK &&
         mp_map_get(values[TIER_CHAPTER], "expires").size != 0)
-        (void)read_dates(row->type, values, out);
+        (void)read_expiry(row->type, values, out_expires);
     return true;
 }
 
-/* Read the dates of the row before the edit, combined with these local fields. */
-static bool old_dates(const struct write_scratch *scratch, struct slice local,
-                      struct lapse_member *out)
+/* Read the end date of the row before the edit, combined with these local fields. */
+static bool old_expiry(const struct write_scratch *scratch, struct slice local,
+                       int32_t *out_expires)
 {
     const struct slice values[] = { scratch->old[TIER_FEDERATION], scratch->old[TIER_HQ],
                                     local };
 
-    return read_dates(scratch->type, values, out);
+    return read_expiry(scratch->type, values, out_expires);
 }
 
 /* --- counting ----------------------------------------------------------------------------- */
 
-static enum status count(struct lapse_survey *survey, struct lapse_member member, int sign)
+static int order_by_expiry(const void *a, const void *b)
+{
+    const struct lapse_group *left = a;
+    const struct lapse_group *right = b;
+
+    return (left->expires > right->expires) - (left->expires < right->expires);
+}
+
+/* Merge the groups first, so that the list grows with the dates and not with the members. */
+static enum status make_room(struct lapse_survey *survey)
+{
+    struct lapse_group *groups = survey->groups;
+    size_t kept = 0;
+
+    if (groups != NULL)
+        qsort(groups, survey->group_count, sizeof *groups, order_by_expiry);
+    for (size_t i = 0; groups != NULL && i < survey->group_count; i++)
+        if (i + 1 < survey->group_count && groups[i].expires == groups[i + 1].expires)
+            groups[i + 1].count += groups[i].count;
+        else if (groups[i].count != 0)
+            groups[kept++] = groups[i];
+    survey->group_count = kept;
+    if ((groups = reallocarray(groups, FIRST_CAPACITY + 2 * kept, sizeof *groups)) == NULL)
+        return NO_MEMORY;
+    survey->groups = groups;
+    survey->capacity = FIRST_CAPACITY + 2 * kept;
+    return OK;
+}
+
+static enum status count(struct lapse_survey *survey, int32_t expires, int sign)
 {
     survey->changed = true;
-    return lapse_rule_add(&survey->all, member, sign);
+    if (survey->group_count == survey->capacity && make_room(survey) != OK)
+        return NO_MEMORY;
+    survey->groups[survey->group_count++] = (struct lapse_group){ expires, sign };
+    return OK;
 }
 
 void lapse_survey_stop(struct lapse_survey *survey)
 {
-    lapse_rule_done(&survey->all);
+    free(survey->groups);
+    survey->groups = NULL;
+    survey->group_count = survey->capacity = 0;
     survey->phase = SURVEY_OFF;
     survey->changed = false;
 }
@@ -89,8 +117,7 @@ void lapse_survey_begin(struct node *node, int32_t today)
     struct lapse_survey *survey = node->lapse_survey;
 
     lapse_survey_stop(survey);
-    lapse_rule_init(&survey->all, LAPSE_NEVER - 1, year_of(node));
-    survey->today = today;
+    survey->rule = (struct lapse_rule){ today, year_of(node) };
     survey->phase = SURVEY_READING;
     survey->reached = 0;
     survey->last = survey->seq = batch_newest_seq(node);
@@ -102,15 +129,15 @@ static enum status read_slice(struct node *node, struct lapse_survey *survey)
     CLEANUP(member_scan_close)
     struct member_scan scan =
         member_scan_of(&node->turn->txn, survey->basis.generation, TIERS_BOTH);
-    struct lapse_member member;
+    int32_t expires;
 
     if (turn_read(node) == NULL)
         return node->turn->error;
     member_scan_limit(&scan, &survey->reached, survey->last, node->self->config.rows_per_slice);
     scan.looks_ahead = true;
     while (member_scan_next(&scan))
-        if (lapse_survey_dates(scan.txn, &scan.row, &member))
-            scan.status = count(survey, member, 1);
+        if (lapse_survey_expiry(scan.txn, &scan.row, &expires))
+            scan.status = count(survey, expires, 1);
     return member_scan_result(&scan);
 }
 
@@ -132,15 +159,15 @@ static enum status count_edit(struct node *node, const struct change *row)
     struct lapse_survey *survey = node->lapse_survey;
     const bool counted = scratch->exists && (scratch->old_seq <= survey->reached ||
                                              scratch->old_seq > survey->last);
-    struct lapse_member member;
+    int32_t expires;
 
-    if (counted && old_dates(scratch, scratch->old[TIER_CHAPTER], &member) &&
-        count(survey, member, -1) != OK)
+    if (counted && old_expiry(scratch, scratch->old[TIER_CHAPTER], &expires) &&
+        count(survey, expires, -1) != OK)
         return NO_MEMORY;
     if (row != NULL
-            ? lapse_survey_dates(&node->turn->txn, row, &member)
-            : counted && old_dates(scratch, fields_value(scratch, TIER_CHAPTER), &member))
-        return count(survey, member, 1);
+            ? lapse_survey_expiry(&node->turn->txn, row, &expires)
+            : counted && old_expiry(scratch, fields_value(scratch, TIER_CHAPTER), &expires))
+        return count(survey, expires, 1);
     return OK;
 }
 
@@ -168,32 +195,40 @@ bool lapse_survey_is_outdated(const struct node *node)
 
 /* --- figures ------------------------------------------------------------------------------ */
 
-enum status lapse_survey_rule(const struct lapse_survey *survey, int32_t date,
-                              struct lapse_rule *rule)
+struct lapse_figures lapse_survey_figures(const struct lapse_survey *survey, int32_t date)
 {
-    const struct lapse_rule *all = &survey->all;
-    enum status status;
+    const struct lapse_rule rule = { date, survey->rule.year };
+    struct lapse_figures figures = { .active = 0 };
 
-    lapse_rule_init(rule, date, all->year);
-    status = lapse_rule_add(rule, (struct lapse_member){ .expires = LAPSE_NEVER },
-                            (int64_t)(all->active - all->overdue));
-    for (size_t i = 0; i < all->by_expiry.count && status == OK; i++)
-        status =
-            lapse_rule_add(rule, all->by_expiry.list[i].dates, all->by_expiry.list[i].count);
-    return status == OK ? lapse_rule_close(rule) : status;
+    for (size_t i = 0; i < survey->group_count; i++) {
+        const struct lapse_group group = survey->groups[i];
+
+        figures.active += (uint64_t)group.count;
+        figures.of[lapse_rule_judge(rule, group.expires)] += (uint64_t)group.count;
+    }
+    return figures;
 }
 
 struct lapse_habit lapse_survey_habit(const struct lapse_survey *survey)
 {
-    const struct lapse_rule *all = &survey->all;
-    struct lapse_habit habit = { .has_ends = 2 * all->overdue >= all->active };
     int64_t counts[YEAR_DAY_MAX + 1] = { 0 };
+    int64_t dated = 0;
+    int64_t undated = 0;
 
-    for (size_t i = 0; i < all->by_expiry.count; i++)
-        counts[year_day_of(all->by_expiry.list[i].dates.expires)] +=
-            all->by_expiry.list[i].count;
+    for (size_t i = 0; i < survey->group_count; i++) {
+        const struct lapse_group group = survey->groups[i];
+
+        if (group.expires == LAPSE_NEVER) {
+            undated += group.count;
+        } else {
+            dated += group.count;
+            counts[year_day_of(group.expires)] += group.count;
+        }
+    }
+    struct lapse_habit habit = { .has_ends = dated >= undated };
+
     for (int32_t day = 0; day <= YEAR_DAY_MAX && habit.has_ends; day++)
-        if (counts[day] > GUARD_ALWAYS_ALLOWED && 2 * (uint64_t)counts[day] > all->overdue)
+        if (counts[day] > GUARD_ALWAYS_ALLOWED && 2 * counts[day] > dated)
             habit.ends = day;
     return habit;
 }

@@ -273,7 +273,7 @@ static const char *members_unsettled(int index)
         if (!active && expires >= clocks.date)
             return "a member is lapsed before their time";
         if (active && expires + grace < lapsed_before && clocks.old[i] &&
-            clocks.told[i] == op->told_count && is_sound(index) && node->lapse->asked == 0)
+            clocks.told[i] == op->told_count && is_sound(index) && !year_of(node).unconfirmed)
             return "an expired member has not lapsed";
     }
     return NULL;

@@ -16,17 +16,11 @@
 
 #define MEMBERS_MAX (2 * SIM_OPS_MAX) /* a transfer gives a member a second id */
 
-enum group { EXPIRED_TOGETHER, ENTERED_LATE, GROUP_KINDS };
-
 /* The active members. */
 static struct member {
     uint8_t id[ID_SIZE];
     struct member_facts facts;
     int32_t expires;
-    int32_t last_day;
-    int32_t group_day[GROUP_KINDS]; /* 0 if the member is in no such group */
-    bool seen[GROUP_KINDS];         /* the group has been measured */
-    bool waits;
 } members[MEMBERS_MAX];
 static size_t member_count;
 
@@ -37,46 +31,19 @@ int32_t sim_days_grace(void)
     return choice < 4 ? YEAR_NO_GRACE : choice - 4;
 }
 
-static void add_active(const struct member_facts *facts, const struct change *row, int32_t date)
+static void add_active(const struct member_facts *facts, const struct change *row)
 {
-    const struct slice value = row->value[0];
-    const int32_t grace = sim_days_grace();
     struct member *member = &members[member_count++];
-    uint64_t updated_s = 0;
     struct slice text;
 
     ASSERT(member_count <= MEMBERS_MAX);
     *member = (struct member){ .facts = *facts, .expires = DATE_MAX };
     memcpy(member->id, row->id, ID_SIZE);
-    if (mp_map_get_text(value, "expires", &text) && !date_parse(text, &member->expires))
+    if (mp_map_get_text(row->value[0], "expires", &text) && !date_parse(text, &member->expires))
         sim_fail("a member has a malformed expiry date");
-    member->last_day = member->expires + (grace == YEAR_NO_GRACE ? 0 : grace);
-    if (member->last_day >= date)
-        return;
-    if (grace == YEAR_NO_GRACE)
-        member->group_day[EXPIRED_TOGETHER] = member->last_day;
-    if (mp_map_get_uint(value, "updated", &updated_s) &&
-        (int32_t)(updated_s / DATE_SECONDS) > member->last_day)
-        member->group_day[ENTERED_LATE] = (int32_t)(updated_s / DATE_SECONDS);
 }
 
-static void measure_group(enum group kind, int32_t day, int32_t date)
-{
-    size_t size = 0;
-    size_t others = 0;
-
-    for (size_t i = 0; i < member_count; i++) {
-        size += members[i].group_day[kind] == day;
-        others += members[i].last_day >= date || members[i].last_day > day;
-    }
-    for (size_t i = 0; i < member_count; i++)
-        if (members[i].group_day[kind] == day) {
-            members[i].seen[kind] = true;
-            members[i].waits |= size > 5 && size * 10 > size + others;
-        }
-}
-
-static void read_members(struct node *node, int32_t date, struct figures *inactive)
+static void read_members(struct node *node, struct figures *inactive)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     const uint32_t generation = feeds_own(node)->stored.tier[0].generation;
@@ -92,7 +59,7 @@ static void read_members(struct node *node, int32_t date, struct figures *inacti
         if (change.type != RECORD_MEMBER || facts.kind == KIND_NONE)
             continue;
         if (facts.status == MEMBER_ACTIVE)
-            add_active(&facts, &change, date);
+            add_active(&facts, &change);
         else
             figures_add(inactive, &facts, 1);
     }
@@ -100,15 +67,14 @@ static void read_members(struct node *node, int32_t date, struct figures *inacti
 
 void sim_days_count(struct node *node, int32_t date, struct sim_truth *out)
 {
+    const int32_t grace = sim_days_grace() == YEAR_NO_GRACE ? 0 : sim_days_grace();
+
     memset(out, 0, sizeof *out);
-    read_members(node, date, &out->figures);
+    read_members(node, &out->figures);
     for (size_t i = 0; i < member_count; i++) {
         struct member *member = &members[i];
 
-        for (int kind = 0; kind < GROUP_KINDS; kind++)
-            if (member->group_day[kind] != 0 && !member->seen[kind])
-                measure_group((enum group)kind, member->group_day[kind], date);
-        if (member->last_day < date && !member->waits)
+        if (member->expires + grace < date)
             member->facts.status = MEMBER_LAPSED;
         else
             out->expired += member->expires < date;

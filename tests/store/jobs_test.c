@@ -184,29 +184,15 @@ static void test_few_lapse_by_themselves(void **state)
     assert_int_equal(lapsed(hq), 7);
 }
 
-static void test_many_need_a_word(void **state)
+static void test_many_lapse_by_themselves(void **state)
 {
-    static const uint8_t confirm[] = { 0x81, 0xa7, 'c', 'o', 'n', 'f', 'i', 'r', 'm', 0xc3 };
     struct hq *hq = *state;
-    struct reply reply;
-    struct slice status;
 
     put_many(hq, 20, NULL);
     put_many(hq, 20, "2023-12-31");
     monotonic_ms += 5000;
     turns(hq, 6);
-    assert_int_equal(lapsed(hq), 0);
-    assert_int_equal(hq->node->lapse->asked, 20);
-    status = ask_ok(hq, "status", NULL, NULL, NULL, NULL);
-    assert_text(element_of(status, "alarms", 0), "remedy",
-                "chapterctl members lapse --confirm   (marks them as lapsed)");
-    reply = answer_to(hq, ask(hq, "members.lapse", NULL, NULL, NULL, NULL));
-    assert_int_equal(uint_of(reply.result, "due"), 20);
-    assert_int_equal(uint_of(reply.result, "lapsed"), 0);
-    reply = answer_to(hq, ask_raw(hq, "members.lapse", slice_of(confirm, sizeof confirm)));
-    assert_int_equal(uint_of(reply.result, "lapsed"), 20);
     assert_int_equal(lapsed(hq), 20);
-    assert_int_equal(hq->node->lapse->asked, 0);
     assert_int_equal(uint_of(verify_deep(hq), "ok"), 1);
 }
 
@@ -218,9 +204,9 @@ static void test_a_dropped_slice_is_done_again(void **state)
     uint64_t id;
     struct reply reply;
 
-    put_many(hq, 1500, "2023-12-31");
     monotonic_ms += 5000;
-    turns(hq, 6);
+    turns(hq, 6); /* the daily job */
+    put_many(hq, 1500, "2023-12-31");
     id = ask_raw(hq, "members.lapse", slice_of(confirm, sizeof confirm));
     drop_after_wall = 700;
     turns(hq, 10);
@@ -237,6 +223,7 @@ static void test_a_dropped_slice_is_done_again(void **state)
     }
     reply = answer_to(hq, id);
     assert_int_equal(reply.code, OK);
+    assert_int_equal(uint_of(reply.result, "due"), 1500);
     assert_int_equal(uint_of(reply.result, "lapsed"), 1500);
     assert_int_equal(lapsed(hq), 1500);
 }
@@ -342,9 +329,9 @@ enum { OVERDUE = 1500 }; /* more than one slice lapses */
 
 static void put_overdue(struct hq *hq, uint8_t out_last[ID_SIZE])
 {
-    put_many(hq, OVERDUE, "2023-12-31");
     monotonic_ms += 5000;
-    turns(hq, 6);
+    turns(hq, 6); /* the daily job */
+    put_many(hq, OVERDUE, "2023-12-31");
     assert_non_null(turn_read(hq->node));
     CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(hq->node, TIERS_BOTH);
 
@@ -424,7 +411,7 @@ int main(void)
         TEST(test_a_good_copy_is_proven),      TEST(test_a_changed_row_is_found),
         TEST(test_a_changed_sum_is_found),     TEST(test_a_changed_counter_is_found),
         TEST(test_the_replica_is_told),        TEST(test_few_lapse_by_themselves),
-        TEST(test_many_need_a_word),           TEST(test_a_dropped_slice_is_done_again),
+        TEST(test_many_lapse_by_themselves),   TEST(test_a_dropped_slice_is_done_again),
         TEST(test_a_clock_that_was_never_set), TEST(test_discarded_rows_go),
         TEST(test_idle_means_asleep),          TEST(test_expiry_is_found_in_every_tier),
         TEST(test_a_link_waits_for_lapses),    TEST(test_new_tiers_wait_for_lapses),

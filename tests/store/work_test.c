@@ -196,26 +196,27 @@ static void test_lookups_equal_a_scan(void **state)
 
 /* --- lapses ------------------------------------------------------------------------------- */
 
-static void assert_recounted(struct hq *hq, const struct lapse_rule *followed)
+static struct lapse_figures assert_recounted(struct hq *hq, int32_t date)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    CLEANUP(lapse_rule_done) struct lapse_rule rule = { 0 };
-    struct lapse_member member;
+    const struct lapse_figures followed = lapse_survey_figures(hq->node->lapse_survey, date);
+    const struct lapse_rule rule = { date, year_of(hq->node) };
+    struct lapse_figures figures = { .active = 0 };
     struct change row;
+    int32_t expires;
 
-    lapse_rule_init(&rule, followed->date, followed->year);
     assert_ok(store_begin_read(hq->node->turn->store, &txn));
     assert_ok(store_cursor_open(&txn, feeds_own(hq->node)->stored.tier[0].generation,
                                 TIERS_BOTH, 0, &cursor));
     while (store_cursor_next(&cursor, &row) == OK)
-        if (lapse_survey_dates(&txn, &row, &member))
-            assert_ok(lapse_rule_add(&rule, member, 1));
-    assert_ok(lapse_rule_close(&rule));
-    assert_int_not_equal(rule.waiting, 0);
-    assert_int_equal(followed->active, rule.active);
-    assert_int_equal(followed->overdue, rule.overdue);
-    assert_int_equal(followed->waiting, rule.waiting);
+        if (lapse_survey_expiry(&txn, &row, &expires)) {
+            figures.active++;
+            figures.of[lapse_rule_judge(rule, expires)]++;
+        }
+    assert_int_not_equal(figures.of[LAPSE_DUE], 0);
+    assert_memory_equal(&followed, &figures, sizeof figures);
+    return figures;
 }
 
 static void move_expiry(struct hq *hq, const char *tier)
@@ -269,16 +270,10 @@ static void test_lapse_figures_equal_a_recount(void **state)
             turns(hq, 1);
         }
         settle(hq);
-        const struct lapse_survey *survey = hq->node->lapse_survey;
-        CLEANUP(lapse_rule_done) struct lapse_rule today = { 0 };
-        CLEANUP(lapse_rule_done) struct lapse_rule ahead = { 0 };
+        const struct lapse_figures today = assert_recounted(hq, clock_wall_day());
+        const struct lapse_figures ahead = assert_recounted(hq, hq->node->lapse->foreseen_date);
 
-        assert_ok(lapse_survey_rule(survey, survey->today, &today));
-        assert_ok(lapse_survey_rule(survey, hq->node->lapse->foreseen_date, &ahead));
-        assert_recounted(hq, &today);
-        assert_recounted(hq, &ahead);
-        assert_int_equal(hq->node->lapse->asked, today.waiting);
-        assert_int_equal(hq->node->lapse->foreseen, ahead.waiting - today.waiting);
+        assert_int_equal(hq->node->lapse->foreseen, ahead.of[LAPSE_DUE] - today.of[LAPSE_DUE]);
     }
 }
 

@@ -51,38 +51,35 @@ static void write_setting(struct mp_writer *writer, const struct node *node,
     mp_write_key_bool(writer, "is_hq", node->self->is_hq);
 }
 
-static enum status list_count_date(const struct node *node, const struct calendar_day *day,
-                                   struct listing *listing)
+static void list_count_date(const struct node *node, const struct calendar_day *day,
+                            struct listing *listing)
 {
-    CLEANUP(lapse_rule_done) struct lapse_rule rule = { 0 };
-    const enum status status = lapse_survey_rule(node->lapse_survey, day->date, &rule);
+    const struct lapse_figures figures = lapse_survey_figures(node->lapse_survey, day->date);
+    const uint64_t expired = figures.active - figures.of[LAPSE_VALID];
 
-    if (status != OK || rule.overdue + rule.in_grace == 0)
-        return status;
+    if (expired == 0)
+        return;
     struct mp_writer *writer = listing_add(listing);
     const size_t map = mp_map_begin(writer);
     value_write_key_date(writer, "date", day->date);
-    mp_write_key_uint(writer, "expired", rule.overdue + rule.in_grace);
+    mp_write_key_uint(writer, "expired", expired);
     value_write_key_date(writer, "expires_to", day->date - 1);
-    mp_write_key_uint(writer, "in_grace", rule.in_grace);
-    mp_write_key_uint(writer, "waiting", rule.waiting);
+    mp_write_key_uint(writer, "in_grace", figures.of[LAPSE_IN_GRACE]);
+    mp_write_key_uint(writer, "waiting", figures.of[LAPSE_WAITS]);
     mp_map_end(writer, map);
-    return OK;
 }
 
-static enum status list_count_dates(struct node *node, struct listing *listing)
+static void list_count_dates(struct node *node, struct listing *listing)
 {
     const struct calendar *calendar = calendar_of(node);
-    const int32_t today = node->lapse_survey->today;
-    enum status status = OK;
+    const int32_t today = node->lapse_survey->rule.date;
 
-    for (size_t i = 0; i < calendar->count && status == OK; i++) {
+    for (size_t i = 0; i < calendar->count; i++) {
         const struct calendar_day *day = &calendar->list[i];
 
         if (!day->opened && day->date > today && day->date <= today + WARNING_DAYS)
-            status = list_count_date(node, day, listing);
+            list_count_date(node, day, listing);
     }
-    return status;
 }
 
 enum status control_members_year(struct request *request, struct mp_writer *writer)
@@ -90,7 +87,7 @@ enum status control_members_year(struct request *request, struct mp_writer *writ
     CLEANUP(listing_done) struct listing count_dates = { 0 };
     struct node *node = request->node;
     struct year_settings own;
-    enum status status = year_settings(node, &own);
+    const enum status status = year_settings(node, &own);
     struct membership_dates dates = membership_dates(node);
     struct lapse_habit habit = { .has_ends = true };
     const bool surveyed = lapse_hurry_survey(node);
@@ -100,8 +97,10 @@ enum status control_members_year(struct request *request, struct mp_writer *writ
         return AGAIN;
     }
     listing_init(&count_dates);
-    if (status != OK || (surveyed && (status = list_count_dates(node, &count_dates)) != OK))
+    if (status != OK)
         return request_store_error(request, status);
+    if (surveyed)
+        list_count_dates(node, &count_dates);
     if (surveyed && dates.year_ends == 0) {
         habit = lapse_survey_habit(node->lapse_survey);
         dates.year_ends = habit.ends;
