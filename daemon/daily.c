@@ -16,6 +16,7 @@
 #include "daemon/trust/signing.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -68,6 +69,8 @@ void daily_turn(struct node *node)
         node->daily->steps = today_steps(node);
         node->daily->at_ms = now;
     }
+    node->daily->lapses_waiting |= node->pending_work->lapses_recovered;
+    node->pending_work->lapses_recovered = false;
     if (node->daily->lapses_waiting && !lapses_must_wait(node, today_trusted(node))) {
         node->daily->lapses_waiting = false;
         node->daily->at_ms = now;

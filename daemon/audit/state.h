@@ -29,7 +29,7 @@ struct audit_item {
     uint8_t other[ID_SIZE]; /* the second record of a duplicate */
     uint64_t seq;           /* of the member when the feed was scanned */
     bool miscounted;        /* a finding that makes the number of active members wrong */
-    bool automatic;         /* a lapsed suspect whom no person marked as lapsed */
+    bool by_undo;           /* a lapsed suspect whom an undo has lapsed */
     bool relisted;          /* a suspect who resembles the former member `other` (audit.c) */
 };
 

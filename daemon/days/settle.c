@@ -7,13 +7,10 @@
 #include "daemon/members/lapse.h"
 #include "daemon/own/provisional.h"
 #include "daemon/records/day_start.h"
-#include "daemon/records/today.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/pending_work.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/base/date.h"
 
 #include <string.h>
 
@@ -24,10 +21,6 @@ bool settle_is_due(struct node *node, struct settle *settle)
     char cursor[META_NAME_SIZE];
     struct provisional lapse;
 
-    if (node->pending_work->lapses_recovered ||
-        (settle->awaits_clock && today_trusted(node) != 0))
-        *settle = (struct settle){ 0 };
-    node->pending_work->lapses_recovered = false;
     if (settle->done || turn_read(node) == NULL)
         return false;
     memcpy(cursor, settle->cursor, sizeof cursor);
@@ -51,35 +44,20 @@ static enum status find_draft(struct node *node, int32_t date)
                            name, &draft);
 }
 
-/* A restore has lost the draft, so only today's date shows whether the lapse was early. */
-static bool was_early(const struct node *node, const struct provisional *lapse, int32_t today)
-{
-    return lapse->updated_s / DATE_SECONDS > (uint64_t)today &&
-           lapse->date + year_grace(year_of(node)) >= today;
-}
-
 static enum status settle_one(struct node *node, struct settle *settle,
                               const struct provisional *lapse)
 {
-    const bool recovered = lapse->seq == 0;
-    const int32_t today = today_trusted(node);
-    const int32_t date = recovered ? day_start_coming(node) : lapse->date;
-    const bool over =
-        recovered ? !was_early(node, lapse, today) : date <= node->day_start->last;
+    const bool over = lapse->seq == 0 || lapse->date <= node->day_start->last;
     enum status status;
 
-    if (recovered && today == 0) {
-        settle->awaits_clock = true;
-        return OK;
-    }
-    if (!recovered && !over && (status = find_draft(node, date)) != NOT_FOUND)
+    if (!over && (status = find_draft(node, lapse->date)) != NOT_FOUND)
         return status;
     if (turn_write(node) == NULL)
         return node->turn->error;
     if (!over) {
         char who[DRAFT_WRITER_SIZE];
 
-        if ((status = lapse_take_back(node, lapse, draft_undoer(date, who))) != OK)
+        if ((status = lapse_take_back(node, lapse, draft_undoer(lapse->date, who))) != OK)
             return status;
         settle->undone++;
     }

@@ -14,7 +14,6 @@ struct node;
 /* A zeroed struct starts a new pass. */
 struct settle {
     bool done;
-    bool awaits_clock; /* another pass is due once the clock is trusted */
     char cursor[META_NAME_SIZE];
     uint64_t undone; /* lapses, in this pass */
 };

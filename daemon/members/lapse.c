@@ -2,18 +2,18 @@
 /* lapse.c - Mark this chapter's active members as lapsed once their `expires` date has passed.
  *
  * A job reads the members once, and lapses those that the rule (lapse_rule.h) or the operator
- * allows.  Between jobs, the figures for `status` come from a survey (own/lapse_survey.h). */
+ * allows.  It also takes back the lapses that a wrong clock has made (early_lapses.h).  Between
+ * jobs, the figures for `status` come from a survey (own/lapse_survey.h). */
 #include "daemon/members/lapse.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
 #include "daemon/gate/membership.h"
+#include "daemon/members/early_lapses.h"
 #include "daemon/members/imports.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
-#include "daemon/own/history.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/provisional.h"
-#include "daemon/own/typed_records.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/member_scan.h"
@@ -35,6 +35,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define DAILY_WRITER "daily job"
 #define LAPSES_PER_SLICE 1024
@@ -55,6 +56,7 @@ struct lapse_job {
     const char *who;
     bool started;
     struct lapse_rule rule;
+    struct early_lapses early;
     uint64_t reached;      /* progress through this node's feed, up to `last` */
     uint64_t last;         /* end of the feed at the start; lapses are written after it */
     uint64_t kept_reached; /* progress before the slice, in case its turn is dropped */
@@ -64,15 +66,55 @@ struct lapse_job {
     void *context;
 };
 
+enum action {
+    ACTION_LAPSE,
+    ACTION_FOLLOW_HQ, /* only HQ's record ends this membership */
+    ACTION_TAKE_BACK,
+};
+
 struct due_members {
     size_t count;
     uint8_t ids[LAPSES_PER_SLICE][ID_SIZE];
-    bool follows_hq[LAPSES_PER_SLICE]; /* only HQ's record ends this membership */
+    enum action actions[LAPSES_PER_SLICE];
 };
 
 /* --- reading the members ------------------------------------------------------------------ */
 
-/* Scan up to ROWS_PER_SLICE of this node's rows, and add the members who may lapse to `due`.
+static void add_due(struct due_members *due, const struct change *row, enum action action)
+{
+    due->actions[due->count] = action;
+    memcpy(due->ids[due->count++], row->id, ID_SIZE);
+}
+
+static void judge_active(struct node *node, struct lapse_job *job, const struct change *row,
+                         int32_t expires, struct due_members *due)
+{
+    const enum lapse_verdict verdict = lapse_rule_judge(job->rule, expires);
+
+    job->result.in_grace += verdict == LAPSE_IN_GRACE;
+    job->result.due += verdict == LAPSE_DUE || verdict == LAPSE_WAITS;
+    if (verdict == LAPSE_DUE || (verdict == LAPSE_WAITS && job->confirmed)) {
+        add_due(due, row, ACTION_LAPSE);
+    } else if (job->follows_hq && link_facts_ended_by(node, row, job->rule.date)) {
+        job->result.lapsed += verdict != LAPSE_VALID;
+        add_due(due, row, ACTION_FOLLOW_HQ);
+    }
+}
+
+static enum status judge_inactive(struct node *node, struct lapse_job *job,
+                                  const struct change *row, struct due_members *due)
+{
+    int32_t expires;
+    const enum status status = early_lapses_find(node, &job->early, row, &expires);
+
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    job->result.in_grace += lapse_rule_judge(job->rule, expires) == LAPSE_IN_GRACE;
+    add_due(due, row, ACTION_TAKE_BACK);
+    return OK;
+}
+
+/* Scan up to ROWS_PER_SLICE of this node's rows, and add the members who must change to `due`.
  * Sets `*out_more` if rows remain. */
 static enum status scan_slice(struct node *node, struct lapse_job *job, struct due_members *due,
                               bool *out_more)
@@ -84,21 +126,11 @@ static enum status scan_slice(struct node *node, struct lapse_job *job, struct d
     if (turn_read(node) == NULL)
         return node->turn->error;
     member_scan_limit(&scan, &job->reached, job->last, ROWS_PER_SLICE);
-    while (due->count < LAPSES_PER_SLICE && member_scan_next(&scan)) {
-        if (!lapse_survey_expiry(scan.txn, &scan.row, &expires))
-            continue;
-        const enum lapse_verdict verdict = lapse_rule_judge(job->rule, expires);
-
-        job->result.in_grace += verdict == LAPSE_IN_GRACE;
-        job->result.due += verdict == LAPSE_DUE || verdict == LAPSE_WAITS;
-        if (verdict == LAPSE_DUE || (verdict == LAPSE_WAITS && job->confirmed)) {
-            memcpy(due->ids[due->count++], scan.row.id, ID_SIZE);
-        } else if (job->follows_hq && link_facts_ended_by(node, &scan.row, job->rule.date)) {
-            job->result.lapsed += verdict != LAPSE_VALID;
-            due->follows_hq[due->count] = true;
-            memcpy(due->ids[due->count++], scan.row.id, ID_SIZE);
-        }
-    }
+    while (due->count < LAPSES_PER_SLICE && member_scan_next(&scan))
+        if (lapse_survey_expiry(scan.txn, &scan.row, &expires))
+            judge_active(node, job, &scan.row, expires, due);
+        else
+            scan.status = judge_inactive(node, job, &scan.row, due);
     *out_more = member_scan_result(&scan) == AGAIN;
     return *out_more ? OK : member_scan_result(&scan);
 }
@@ -136,6 +168,11 @@ static void start(struct node *node, struct lapse_job *job)
         return;
     job->started = true;
     job->last = feeds_own_mark(node)->seq;
+    const int32_t today = job->cause == CAUSE_DRY_RUN ? 0 : today_trusted(node);
+
+    early_lapses_done(&job->early);
+    job->early = (struct early_lapses){ .today = { today == 0 ? 0 : MAX(today, job->rule.date),
+                                                   job->rule.year } };
 }
 
 /* Change nothing but the status.  For NULL, the gate derives it from HQ's record.  A refusal is
@@ -187,6 +224,23 @@ static enum status lapse_one(struct node *node, struct lapse_job *job, struct im
     return turn_check(node, provisional_put(&node->turn->txn, &lapse));
 }
 
+static enum status take_back_one(struct node *node, struct lapse_job *job,
+                                 const uint8_t id[ID_SIZE])
+{
+    struct write_result result;
+    const enum status status =
+        set_status(node, NULL, (struct write_op){ 0 }, id, "active", job->who, &result);
+
+    job->result.taken_back += status == OK && result.status == OK;
+    return status;
+}
+
+static enum status repeat_daily_job(struct node *node)
+{
+    node->lapse->applied = 0;
+    return store_delete_meta(&node->turn->txn, META_LAPSE_DAY);
+}
+
 enum status lapse_take_back(struct node *node, const struct provisional *lapse, const char *who)
 {
     const struct write_scratch *scratch;
@@ -204,45 +258,23 @@ enum status lapse_take_back(struct node *node, const struct provisional *lapse, 
     member_facts_of(scratch->old[TIER_FEDERATION], &facts);
     if (facts.status != MEMBER_LAPSED)
         return OK;
-    /* The member may be due today all the same, so the daily job must run again. */
-    node->lapse->applied = 0;
-    if ((status = store_delete_meta(&node->turn->txn, META_LAPSE_DAY)) != OK)
+    /* The member may be due today all the same. */
+    if ((status = repeat_daily_job(node)) != OK)
         return status;
-    /* The rule reads `updated`, which the wrong clock must not determine. */
+    /* Neither the lapse nor its undoing counts as a change of the member. */
     if (scratch->old_seq == lapse->seq)
         op.updated_s = lapse->updated_s;
-    else if (lapse->seq != 0)
+    else
         (void)mp_map_get_uint(scratch->old[TIER_FEDERATION], "updated", &op.updated_s);
     return set_status(node, NULL, op, lapse->id, "active", who, &result);
 }
 
-static bool read_expiry(struct node *node, const uint8_t id[ID_SIZE], int32_t *out_date)
-{
-    struct slice values[TIERS_ALL];
-
-    return typed_records_get_member(node, id, values) &&
-           date_parse(history_text(values, "expires"), out_date);
-}
-
 enum status lapse_recover(struct node *node, const struct change *row)
 {
-    const struct slice value = row->value[TIER_FEDERATION];
-    struct provisional lapse = { .seq = 0 };
-    struct slice status;
-
-    if (row->type != RECORD_MEMBER || !mp_map_get_text(value, "status", &status) ||
-        !slice_is_text(status, "lapsed") ||
-        !mp_map_get_uint(value, "updated", &lapse.updated_s))
+    if (!early_lapses_is_suspect(row, today_begun(node)))
         return OK;
-    const uint64_t written = lapse.updated_s / DATE_SECONDS;
-
-    if (written <= (uint64_t)today_begun(node) || !read_expiry(node, row->id, &lapse.date) ||
-        lapse.date <= 0 || written <= (uint64_t)lapse.date ||
-        provisional_find(&node->turn->txn, row->id) == OK)
-        return OK;
-    memcpy(lapse.id, row->id, ID_SIZE);
     node->pending_work->lapses_recovered = true;
-    return provisional_put(&node->turn->txn, &lapse);
+    return repeat_daily_job(node);
 }
 
 /* Return true if the node can no longer sign.  The remaining members are lapsed in the next
@@ -281,10 +313,13 @@ static enum status lapse_all(struct node *node, struct lapse_job *job,
     enum status status = open_bulk(node, job, &bulk);
 
     for (size_t i = 0; i < due->count && status == OK; i++)
-        status = due->follows_hq[i]
-                     ? set_status(node, NULL, (struct write_op){ 0 }, due->ids[i], NULL,
-                                  job->who, &(struct write_result){ 0 })
-                     : lapse_one(node, job, bulk.number != 0 ? &bulk : NULL, due->ids[i]);
+        if (due->actions[i] == ACTION_LAPSE)
+            status = lapse_one(node, job, bulk.number != 0 ? &bulk : NULL, due->ids[i]);
+        else if (due->actions[i] == ACTION_TAKE_BACK)
+            status = take_back_one(node, job, due->ids[i]);
+        else
+            status = set_status(node, NULL, (struct write_op){ 0 }, due->ids[i], NULL, job->who,
+                                &(struct write_result){ 0 });
     return status == OK && bulk.number != 0 ? imports_put(node, &bulk) : status;
 }
 
@@ -324,7 +359,11 @@ static bool lapse_slice(struct node *node, struct job *base)
 
     if (!job->started)
         start(node, job);
-    return job->started && write_slice(node, job);
+    if (!job->started)
+        return false;
+    const enum status status = early_lapses_read(node, &job->early);
+
+    return status != AGAIN && turn_check(node, status) == OK && write_slice(node, job);
 }
 
 static void lapse_undo(struct node *node, struct job *base)
@@ -350,12 +389,25 @@ static void lapse_end(struct node *node, struct job *base)
     if (job->result.lapsed != 0 && job->cause != CAUSE_DRY_RUN)
         log_event(LOG_NOTICE, "event=lapsed members=%llu",
                   (unsigned long long)job->result.lapsed);
+    if (job->result.taken_back != 0)
+        log_event(LOG_NOTICE,
+                  "event=lapses_undone members=%llu remedy=\"check this computer's clock; the "
+                  "members were lapsed while it was ahead\"",
+                  (unsigned long long)job->result.taken_back);
     if (job->done != NULL)
         job->done(node, job->context, &job->result);
 }
 
+static void lapse_release(struct job *base)
+{
+    struct lapse_job *job = (struct lapse_job *)base;
+
+    early_lapses_done(&job->early);
+    free(job);
+}
+
 const struct job_kind job_lapse = {
-    .slice = lapse_slice, .undo = lapse_undo, .end = lapse_end, .release = jobs_release
+    .slice = lapse_slice, .undo = lapse_undo, .end = lapse_end, .release = lapse_release
 };
 
 static enum status add_job(struct node *node, const struct lapse_job *model, int32_t date)

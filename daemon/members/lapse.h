@@ -34,9 +34,10 @@ struct lapse {
 };
 
 struct lapse_result {
-    enum status status; /* not OK: the job stopped partway and may be started again */
-    uint64_t due;       /* active members whose membership and grace period had ended */
-    uint64_t lapsed;    /* expired members whom the job has made inactive */
+    enum status status;  /* not OK: the job stopped partway and may be started again */
+    uint64_t due;        /* active members whose membership and grace period had ended */
+    uint64_t lapsed;     /* expired members whom the job has made inactive */
+    uint64_t taken_back; /* members who had lapsed by a clock that was ahead */
     uint64_t in_grace; /* active members whose membership had ended, but not the grace period */
     uint64_t bulk;     /* the bulk change that records confirmed lapses; 0 if none */
     uint64_t bulk_s;   /* its time */
@@ -64,8 +65,7 @@ enum status lapse_begin_day(struct node *node, int32_t date, bool provisional, c
 /* Undo a provisional lapse.  Later edits of the member's other fields stay. */
 enum status lapse_take_back(struct node *node, const struct provisional *lapse,
                             const char *who) MUST_CHECK;
-/* Rebuild the note of a provisional lapse for a row that has come back in a recovery, if it was
- * lapsed after the member's expiry, on a date that is not known to have begun. */
+/* Let the daily job run again if a row that has come back in a recovery may have lapsed early. */
 enum status lapse_recover(struct node *node, const struct change *row) MUST_CHECK;
 /* Check whether a job is reading the members.  No member may be rewritten meanwhile, because
  * the row would move to the end of the feed, where the job misses it.  On a full disk, this is

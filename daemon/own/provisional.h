@@ -10,8 +10,7 @@
 
 #include "daemon/io/store.h"
 
-/* In a note that a recovery has rebuilt, `seq` is 0, `date` is the member's expiry date and
- * `updated_s` is the time of the lapse. */
+/* A note whose `seq` is 0 is from a recovery by version 1.9.0, and means nothing. */
 struct provisional {
     uint8_t id[ID_SIZE];
     int32_t date;       /* the count date */

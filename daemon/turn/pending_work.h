@@ -34,7 +34,7 @@ struct pending_work {
     bool custody_known;        /* the same for revoked feeds, but edits do not count */
     uint64_t member_rows[ORIGINS_MAX]; /* by feed: members stored since its last head */
     bool reminders_known;              /* nothing is new for erasure/remind.h */
-    bool lapses_recovered;             /* days/settle.h has new lapses to look at */
+    bool lapses_recovered;             /* the daily job must look for early lapses */
     bool read_back; /* a recovery has made members uncertain (gate/uncertain.h) */
     bool sweep_more;
     int64_t compact_at_ms; /* when a compaction is due; 0: none is */

@@ -48,9 +48,11 @@ static struct wording wording_of(enum audit_rule rule)
                              " name=NAME email=ADDRESS   (ask the former chapter, or use your "
                              "own records)" },
         [AUDIT_LAPSED_PAID_UP] = { ALARM("lapsed-paid-up"),
-                                   "member is paid up, but was lapsed automatically",
-                                   "members are paid up, but were lapsed automatically", "edit",
-                                   " status=active   (or correct the field expires)" },
+                                   "member is paid up, but was lapsed by an undo or under a "
+                                   "wrong clock",
+                                   "members are paid up, but were lapsed by an undo or under a "
+                                   "wrong clock",
+                                   "edit", " status=active   (or correct the field expires)" },
         [AUDIT_TRANSFER_STUCK] = { ALARM("transfer-stuck"), "accepted transfer is stuck",
                                    "accepted transfers are stuck", "transfers withdraw",
                                    " --confirm   (first try to have both chapters online at "
