@@ -4,8 +4,11 @@
  *   "counted.2027-07-01.fr.a" -> the entries (50 each) for the chapter's tally
  *   "counted.2027-07-01.fr.d" -> those for HQ's own count of the chapter
  *   "counted.2027-07-01.hq.h" -> the homes (33 each) of HQ's own entries, if it has shares
- *   "counted.2027-07-01.hq.s" -> the salt of the tally for which HQ's own list was made */
+ *   "counted.2027-07-01.hq.s" -> the salt of the tally for which HQ's own list was made
+ *
+ * All but the salt have a checksum (checked.h). */
 #include "daemon/days/counted_lists.h"
+#include "daemon/days/checked.h"
 #include "daemon/days/counting.h"
 #include "daemon/days/rolls.h"
 #include "daemon/gate/member_index.h"
@@ -46,14 +49,23 @@ static const char *name_of_own(int32_t date, enum own_part part, char out[META_N
     return out;
 }
 
+static bool has_list(struct node *node, const char *name)
+{
+    struct slice value;
+
+    return store_get_meta(&node->turn->txn, name, &value) != NOT_FOUND;
+}
+
+/* Return false if there is no such list.  A damaged one exists, but has no entries. */
 static bool read_list(struct node *node, const char *name, struct counted_list *out)
 {
     struct slice value = SLICE_NONE;
-    const bool found = store_get_meta(&node->turn->txn, name, &value) == OK;
+    const enum status status = checked_get(&node->turn->txn, name, &value);
 
     *out = (struct counted_list){ .entries = (const void *)value.data,
-                                  .count = value.size / sizeof *out->entries };
-    return found;
+                                  .count = value.size / sizeof *out->entries,
+                                  .is_damaged = status != OK && status != NOT_FOUND };
+    return status != NOT_FOUND;
 }
 
 struct counted_list counted_lists_get(struct node *node, const struct tally *tally,
@@ -65,10 +77,14 @@ struct counted_list counted_lists_get(struct node *node, const struct tally *tal
 
     if (!read_list(node, name_of(tally->date, tally->code, ledger_is_hqs(slot), name), &list))
         (void)read_list(node, name_of(tally->date, tally->code, true, name), &list);
-    if (strcmp(tally->code, "hq") == 0 &&
-        store_get_meta(&node->turn->txn, name_of_own(tally->date, OWN_HOMES, name), &homes) ==
-            OK &&
-        homes.size == list.count * sizeof *list.homes)
+    if (strcmp(tally->code, "hq") != 0)
+        return list;
+    const enum status status =
+        checked_get(&node->turn->txn, name_of_own(tally->date, OWN_HOMES, name), &homes);
+
+    if (status != OK && status != NOT_FOUND)
+        return (struct counted_list){ .is_damaged = true };
+    if (status == OK && homes.size == list.count * sizeof *list.homes)
         list.homes = (const void *)homes.data;
     return list;
 }
@@ -80,8 +96,7 @@ static enum status put_list(struct node *node, const char *name,
         return entries->status;
     if (turn_write(node) == NULL)
         return node->turn->error;
-    return store_put_meta(&node->turn->txn, name,
-                          entries->size != 0 ? mp_writer_bytes(entries) : slice_of_text(""));
+    return checked_put(&node->turn->txn, name, mp_writer_bytes(entries));
 }
 
 bool counted_lists_lacks_dates(struct counted_list list, const struct tally_record *record)
@@ -310,7 +325,8 @@ static enum status make(struct node *node, const struct day_terms *terms, uint32
             return status;
     }
     making.has_opening =
-        read_list(node, name_of(tally->date, tally->code, true, name), &opening);
+        read_list(node, name_of(tally->date, tally->code, true, name), &opening) &&
+        !opening.is_damaged;
     making.opening_is_exact =
         making.has_opening &&
         ledger_get(node, tally->date, tally->code, LEDGER_HQ_DRAFT, &hqs) == OK &&
@@ -345,7 +361,6 @@ enum status counted_lists_make(struct node *node, const struct day *day, size_t 
 {
     const int32_t date = day->result.terms.date;
     char name[META_NAME_SIZE];
-    struct counted_list list;
     struct ledger_entry entry;
     enum ledger_slot slot;
 
@@ -364,12 +379,11 @@ enum status counted_lists_make(struct node *node, const struct day *day, size_t 
         if (status != OK)
             return status;
     }
-    if (!read_list(node, name_of(date, code, ledger_is_hqs(slot), name), &list))
+    if (!has_list(node, name_of(date, code, ledger_is_hqs(slot), name)))
         return feed == NO_PEER ? OK
                                : make(node, &day->result.terms, feed, &entry.record,
                                       ledger_is_hqs(slot) ? FOR_HQS_COUNT : FOR_TALLY, work);
-    if (!day->closed ||
-        !read_list(node, name_of(date, code, !ledger_is_hqs(slot), name), &list))
+    if (!day->closed || !has_list(node, name_of(date, code, !ledger_is_hqs(slot), name)))
         return OK;
     return turn_write(node) == NULL ? node->turn->error
                                     : store_delete_meta(&node->turn->txn, name);
@@ -449,7 +463,9 @@ static enum status blank_erased(struct node *node, uint32_t feed, const char *na
     struct change record;
     bool changed = false;
 
-    (void)read_list(node, name, &list);
+    if (read_list(node, name, &list) && list.is_damaged)
+        return turn_write(node) == NULL ? node->turn->error
+                                        : checked_wipe(&node->turn->txn, name);
     mp_writer_init_heap(&entries, UINT32_MAX);
     for (size_t i = 0; i < list.count; i++) {
         struct counted_entry entry = list.entries[i];

@@ -40,6 +40,7 @@ struct counted_list {
     const struct counted_entry *entries;
     const struct counted_home *homes; /* one for each entry, or NULL */
     size_t count;
+    bool is_damaged; /* the list cannot be read, and `count` is 0 */
 };
 
 /* Make the list for the tally that applies to a participant, unless it exists or is not needed.

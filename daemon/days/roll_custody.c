@@ -13,30 +13,28 @@
 #include <string.h>
 
 /* Get this node's tally that counts for the date.  Returns false if there is none. */
-static bool get_own_tally(struct node *node, int32_t date, struct ledger_entry *out)
+static bool get_own_tally(struct node *node, const struct day *day, struct ledger_entry *out)
 {
-    struct ledger_day held;
+    const size_t index = ledger_index_of(day, node->self->code);
     enum ledger_slot slot;
 
-    if (ledger_get_day(node, date, &held) != OK)
-        return false;
-    const size_t index = ledger_index_of(&held.day, node->self->code);
-
-    return index < held.day.result.count &&
-           ledger_get_counting(node, &held.day, index, out, &slot) == OK;
+    return index < day->result.count && ledger_get_counting(node, day, index, out, &slot) == OK;
 }
 
 enum roll_custody roll_custody_of(struct node *node, const struct calendar_day *day)
 {
     const int32_t date = day->date;
     struct ledger_entry own;
+    struct ledger_day held;
     uint64_t saved = 0;
 
     if (day->purpose != FOR_ELECTION || date <= node->calendar->newest - ROLL_KEPT_DAYS ||
-        !get_own_tally(node, date, &own) || !own.record.tally.has_roll ||
-        kinds_sum(own.record.tally.active) == 0)
+        ledger_get_day(node, date, &held) != OK || !get_own_tally(node, &held.day, &own) ||
+        !own.record.tally.has_roll || kinds_sum(own.record.tally.active) == 0)
         return ROLL_NONE;
-    if (rolls_has(node, &own.record.tally) == MISMATCH)
+    const enum status status = rolls_has(node, &own.record, &held.day.result.terms);
+
+    if (status == MISMATCH || status == STORE_DAMAGED)
         return ROLL_LOST;
     return store_get_meta_uint(&node->turn->txn, META_ROLLS_SAVED, &saved) == OK &&
                    saved >= (uint64_t)date

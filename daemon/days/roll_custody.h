@@ -14,7 +14,7 @@ struct node;
 
 enum roll_custody {
     ROLL_NONE,    /* there is no roll for that date, or it is empty or has expired */
-    ROLL_LOST,    /* this node signed a roll and does not have it */
+    ROLL_LOST,    /* this node signed a roll, which is missing or damaged */
     ROLL_UNSAVED, /* this node has the roll, and no record of a backup that contains it */
     ROLL_SAVED
 };

@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* rolls.c - Store election rolls in the meta table, in the order of their leaves:
  *
- *   "roll.2027-07-01.00000003" -> root of the fourth block (32) || its places (49 each) */
+ *   "roll.2027-07-01.00000003" -> root of the fourth block (32) || its places (49 each)
+ *
+ * The signed root covers only the kinds and the tokens.  A checksum on each block (checked.h) also
+ * covers the ids, and which places are blank. */
 #include "daemon/days/rolls.h"
+#include "daemon/days/checked.h"
 #include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
 #include "daemon/io/store.h"
@@ -41,8 +45,13 @@ static const char *name_of(int32_t date, size_t index, char out[META_NAME_SIZE])
     return out;
 }
 
-static enum status read_block(struct slice value, struct roll_block *out)
+static enum status read_block(struct node *node, const char *name, struct roll_block *out)
 {
+    struct slice value;
+    const enum status status = checked_get(&node->turn->txn, name, &value);
+
+    if (status != OK)
+        return status;
     if (value.size <= HASH_SIZE || value.size > HASH_SIZE + sizeof out->places ||
         (value.size - HASH_SIZE) % sizeof(struct roll_place) != 0)
         return STORE_DAMAGED;
@@ -54,20 +63,16 @@ static enum status read_block(struct slice value, struct roll_block *out)
 static enum status put_block(struct node *node, const char *name,
                              const struct roll_block *block)
 {
-    return store_put_meta(
-        &node->turn->txn, name,
-        slice_of(block, HASH_SIZE + block->count * sizeof(struct roll_place)));
+    return checked_put(&node->turn->txn, name,
+                       slice_of(block, HASH_SIZE + block->count * sizeof(struct roll_place)));
 }
 
 enum status rolls_get_block(struct node *node, int32_t date, size_t index,
                             struct roll_block *out)
 {
     char name[META_NAME_SIZE];
-    struct slice value;
-    const enum status status =
-        store_get_meta(&node->turn->txn, name_of(date, index, name), &value);
 
-    return status == OK ? read_block(value, out) : status;
+    return read_block(node, name_of(date, index, name), out);
 }
 
 enum status rolls_next_date(struct store_txn *txn, int32_t after, int32_t *out_date)
@@ -177,8 +182,11 @@ enum status rolls_forget_erased(struct node *node, char after[META_NAME_SIZE])
 
         if (status != OK)
             return status == NOT_FOUND ? OK : status;
-        if ((status = read_block(value, &block)) != OK ||
-            (status = blank_erased(node, after, &block)) != OK)
+        if ((status = read_block(node, after, &block)) == OK)
+            status = blank_erased(node, after, &block);
+        else if (status == STORE_DAMAGED)
+            status = checked_wipe(&node->turn->txn, after);
+        if (status != OK)
             return status;
     }
     return AGAIN;
@@ -341,12 +349,15 @@ enum status rolls_leave_voters(struct node *node, const struct tally_record *rec
     enum status status = OK;
 
     classes_in(record, &classes);
-    for (size_t index = 0;
-         status == OK && (status = rolls_get_block(node, terms->date, index, &block)) == OK;
-         index++) {
-        for (size_t i = 0; i < block.count; i++)
-            settle_place(terms, &classes, &block.places[i]);
-        status = put_block(node, name_of(terms->date, index, name), &block);
+    for (size_t index = 0; status == OK; index++) {
+        status = read_block(node, name_of(terms->date, index, name), &block);
+        if (status == OK) {
+            for (size_t i = 0; i < block.count; i++)
+                settle_place(terms, &classes, &block.places[i]);
+            status = put_block(node, name, &block);
+        } else if (status == STORE_DAMAGED) { /* the count goes on without its roll */
+            status = checked_wipe(&node->turn->txn, name);
+        }
     }
     return status == NOT_FOUND ? OK : status;
 }
@@ -375,7 +386,10 @@ struct slice rolls_mark_voters(struct node *node, const struct tally_record *rec
         (held.day.result.terms.paid_up && counting_has_private_dates(node)))
         return SLICE_NONE;
     classes_in(record, &classes);
-    for (size_t index = 0; rolls_get_block(node, tally->date, index, &block) == OK; index++)
+    for (size_t index = 0; index < blocks_of(kinds_sum(tally->active)); index++) {
+        /* HQ would take the vote from each member whose mark is missing. */
+        if (rolls_get_block(node, tally->date, index, &block) != OK)
+            return SLICE_NONE;
         for (size_t i = 0; i < block.count && size < RECORD_SIZE_MAX; i++) {
             struct roll_place *place = &block.places[i];
 
@@ -389,6 +403,7 @@ struct slice rolls_mark_voters(struct node *node, const struct tally_record *rec
             roll_mark(place->id, marks + size + 1);
             size += 1 + ROLL_MARK_SIZE;
         }
+    }
     mp_writer_init(&writer, out, RECORD_SIZE_MAX);
     mp_write_map(&writer, 2);
     mp_write_key_uint(&writer, "until", marks_all ? SEQ_MAX : feeds_own_mark(node)->seq);
@@ -397,63 +412,130 @@ struct slice rolls_mark_voters(struct node *node, const struct tally_record *rec
     return writer.status == OK ? mp_writer_bytes(&writer) : SLICE_NONE;
 }
 
-/* --- proving ------------------------------------------------------------------------------ */
+/* --- checking and proving ----------------------------------------------------------------- */
 
-/* If the member is in this block, build their proof up to the block's root. */
-static void begin_line(const struct roll_block *block, size_t index, const uint8_t id[ID_SIZE],
-                       struct roll_line *out)
+/* What a pass over the whole roll has found. */
+struct reading {
+    const uint8_t *id;     /* whose proof to build, or NULL */
+    struct roll_line line; /* its number is 0 until that member is found */
+    uint64_t voters, erased;
+};
+
+/* Recompute the block's root, and build the proof up to it if the member is in this block. */
+static enum status check_block(const struct roll_block *block, size_t index,
+                               struct reading *reading)
 {
     uint8_t leaves[ROLL_BLOCK][HASH_SIZE];
+    struct roll_line *line = NULL;
     size_t at = 0;
 
-    while (at < block->count && (block->places[at].kind == KIND_NONE ||
-                                 memcmp(block->places[at].id, id, ID_SIZE) != 0))
-        at++;
-    if (at == block->count)
-        return;
-    out->number = (uint32_t)(index * ROLL_BLOCK + at + 1);
-    out->kind = roll_place_kind(&block->places[at]);
-    memcpy(out->token, block->places[at].token, ROLL_TOKEN_SIZE);
-    for (size_t i = 0; i < block->count; i++)
-        leaf_of(&block->places[i], leaves[i]);
-    roll_fold(leaves, block->count, at, out);
+    for (size_t i = 0; i < block->count; i++) {
+        const struct roll_place *place = &block->places[i];
+
+        leaf_of(place, leaves[i]);
+        if (place->kind == KIND_NONE) {
+            reading->erased += !roll_place_lacks_vote(place);
+            continue;
+        }
+        reading->voters++;
+        if (reading->id == NULL || memcmp(place->id, reading->id, ID_SIZE) != 0)
+            continue;
+        at = i;
+        line = &reading->line;
+        line->number = (uint32_t)(index * ROLL_BLOCK + i + 1);
+        line->kind = roll_place_kind(place);
+        memcpy(line->token, place->token, ROLL_TOKEN_SIZE);
+    }
+    roll_fold(leaves, block->count, at, line);
+    return memcmp(leaves[0], block->root, HASH_SIZE) == 0 ? OK : STORE_DAMAGED;
 }
 
-enum status rolls_prove(struct node *node, const struct tally *tally, const uint8_t *id,
-                        struct roll_line *out)
+/* Recompute the root from every place.  A roll that is whole but has another root is left from
+ * another count, so the signed one is lost and not damaged. */
+static enum status check_root(struct node *node, const struct tally *tally,
+                              struct reading *reading)
 {
     const size_t blocks = blocks_of(kinds_sum(tally->active));
     uint8_t (*roots)[HASH_SIZE] = calloc(blocks + 1, sizeof *roots);
+    struct roll_line *line = &reading->line;
     struct roll_block block;
     enum status status = roots == NULL ? NO_MEMORY : OK;
 
-    *out = (struct roll_line){ .date = tally->date };
-    memcpy(out->code, tally->code, CODE_SIZE);
-    for (size_t i = 0; i < blocks && status == OK; i++) {
-        if ((status = rolls_get_block(node, tally->date, i, &block)) != OK)
-            break;
-        memcpy(roots[i], block.root, HASH_SIZE);
-        if (id != NULL && out->number == 0)
-            begin_line(&block, i, id, out);
-    }
+    for (size_t i = 0; i < blocks && status == OK; i++)
+        if ((status = rolls_get_block(node, tally->date, i, &block)) == OK &&
+            (status = check_block(&block, i, reading)) == OK)
+            memcpy(roots[i], block.root, HASH_SIZE);
     if (status == OK)
-        roll_fold(roots, blocks, (out->number - 1) / ROLL_BLOCK, out->number != 0 ? out : NULL);
+        roll_fold(roots, blocks, (line->number - 1) / ROLL_BLOCK,
+                  line->number != 0 ? line : NULL);
     if (status == NOT_FOUND || (status == OK && memcmp(roots[0], tally->roll, HASH_SIZE) != 0))
         status = MISMATCH;
     free(roots);
-    return status == OK && id != NULL && out->number == 0 ? NOT_FOUND : status;
+    return status;
 }
 
-enum status rolls_has(struct node *node, const struct tally *tally)
+/* The root does not say who may vote.  A member who was erased before the tally was signed may
+ * or may not have had a vote. */
+static bool has_signed_voters(const struct reading *reading, const struct tally_record *record,
+                              const struct day_terms *terms)
 {
-    struct id_table *whole = &node->rolls->whole;
-    const struct id_entry *known = id_table_next(whole, tally->roll, NULL);
-    struct roll_line line;
+    uint32_t by_kind[KINDS];
+
+    if (!record->claimed.known)
+        return true;
+    breakdown_voters(terms, &record->claimed, by_kind);
+    return reading->voters <= kinds_sum(by_kind) &&
+           kinds_sum(by_kind) <= reading->voters + reading->erased;
+}
+
+static bool is_known_whole(const struct node *node, const struct tally *tally)
+{
+    const struct id_entry *known = id_table_next(&node->rolls->whole, tally->roll, NULL);
 
     _Static_assert(HASH_SIZE == 2 * ID_SIZE, "a root fills one entry");
-    if (known != NULL && memcmp(known->id, tally->roll + ID_SIZE, ID_SIZE) == 0)
-        return OK;
-    const enum status status = rolls_prove(node, tally, NULL, &line);
+    return known != NULL && memcmp(known->id, tally->roll + ID_SIZE, ID_SIZE) == 0;
+}
 
-    return status == OK ? id_table_add(whole, tally->roll, tally->roll + ID_SIZE) : status;
+/* Check the whole roll, and remember the outcome for rolls_has(). */
+static enum status check(struct node *node, const struct tally_record *record,
+                         const struct day_terms *terms, struct reading *reading)
+{
+    const struct tally *tally = &record->tally;
+    enum status status = check_root(node, tally, reading);
+
+    if (status == OK && !has_signed_voters(reading, record, terms))
+        status = STORE_DAMAGED;
+    if (status == OK && !is_known_whole(node, tally))
+        return id_table_add(&node->rolls->whole, tally->roll, tally->roll + ID_SIZE);
+    if (status != OK && is_known_whole(node, tally))
+        rolls_done(node->rolls);
+    return status;
+}
+
+enum status rolls_check(struct node *node, const struct tally_record *record,
+                        const struct day_terms *terms)
+{
+    return check(node, record, terms, &(struct reading){ .id = NULL });
+}
+
+enum status rolls_has(struct node *node, const struct tally_record *record,
+                      const struct day_terms *terms)
+{
+    return is_known_whole(node, &record->tally) ? OK : rolls_check(node, record, terms);
+}
+
+enum status rolls_prove(struct node *node, const struct tally_record *record,
+                        const struct day_terms *terms, const uint8_t id[ID_SIZE],
+                        struct roll_line *out)
+{
+    struct reading reading = { .id = id, .line.date = record->tally.date };
+    const enum status status = check(node, record, terms, &reading);
+
+    if (status != OK)
+        return status;
+    if (reading.line.number == 0)
+        return NOT_FOUND;
+    *out = reading.line;
+    memcpy(out->code, record->tally.code, CODE_SIZE);
+    return OK;
 }

@@ -35,7 +35,7 @@ struct roll_block {
 };
 
 struct rolls {
-    struct id_table whole; /* the roots that rolls_has() has checked, each as key and id */
+    struct id_table whole; /* the roots of the rolls that passed, each as key and id */
 };
 
 void rolls_done(struct rolls *rolls);
@@ -55,18 +55,23 @@ struct slice rolls_mark_voters(struct node *node, const struct tally_record *rec
                                uint8_t out[RECORD_SIZE_MAX]);
 enum member_kind roll_place_kind(const struct roll_place *place);
 bool roll_place_lacks_vote(const struct roll_place *place);
-/* Read one block.  Returns NOT_FOUND after the last one. */
+/* Read one block.  Returns NOT_FOUND after the last one, and STORE_DAMAGED if its checksum is
+ * wrong. */
 enum status rolls_get_block(struct node *node, int32_t date, size_t index,
                             struct roll_block *out) MUST_CHECK;
 /* Get the date of the first stored roll after `after`.  Returns NOT_FOUND if there is none. */
 enum status rolls_next_date(struct store_txn *txn, int32_t after, int32_t *out_date) MUST_CHECK;
-/* Check that this node has the roll that the tally names, and return MISMATCH if not.  If `id`
- * is given, also build that member's proof, or return NOT_FOUND if they are not on the roll. */
-enum status rolls_prove(struct node *node, const struct tally *tally, const uint8_t *id,
+/* Check every place against the signed root, and the number of voters against the signed
+ * figures.  Returns MISMATCH if this node lacks that roll, and STORE_DAMAGED if it is damaged. */
+enum status rolls_check(struct node *node, const struct tally_record *record,
+                        const struct day_terms *terms) MUST_CHECK;
+/* Do the same, unless the roll passed its last check and no roll has been deleted since. */
+enum status rolls_has(struct node *node, const struct tally_record *record,
+                      const struct day_terms *terms) MUST_CHECK;
+/* Check the roll, and build a member's proof.  Returns NOT_FOUND if they are not on the roll. */
+enum status rolls_prove(struct node *node, const struct tally_record *record,
+                        const struct day_terms *terms, const uint8_t id[ID_SIZE],
                         struct roll_line *out) MUST_CHECK;
-/* Check that the stored roll matches the tally.  A match is remembered until any roll is
- * deleted. */
-enum status rolls_has(struct node *node, const struct tally *tally) MUST_CHECK;
 
 /* Blank erased members in a few blocks, and advance `after`, which is "" at first.  Returns
  * AGAIN if more may follow.  The turn must already be writing. */

@@ -21,6 +21,7 @@ enum status upgrade_origins(struct node *node) MUST_CHECK;
 
 /* These leave a value alone that already has today's form. */
 enum status upgrade_backup_records(struct node *node) MUST_CHECK;
+enum status upgrade_checksums(struct node *node) MUST_CHECK;
 enum status upgrade_clock(struct node *node) MUST_CHECK;
 enum status upgrade_invitations(struct node *node) MUST_CHECK;
 enum status upgrade_mirror_name(struct node *node) MUST_CHECK;

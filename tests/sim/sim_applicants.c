@@ -479,14 +479,15 @@ static const struct state *state_at(int index, const struct tally *tally)
 static void read_roll(int index, int day)
 {
     static struct roll_block block;
-    static struct roll_line line;
+    static struct ledger_day held;
     struct node *node = world.nodes[index].node;
     struct ledger_entry entry;
     const struct state *state;
 
     if (ledger_get(node, sim_dates[day], world.nodes[index].code, LEDGER_FIRST, &entry) != OK ||
         (state = state_at(index, &entry.record.tally)) == NULL ||
-        rolls_prove(node, &entry.record.tally, NULL, &line) != OK ||
+        ledger_get_day(node, sim_dates[day], &held) != OK ||
+        rolls_check(node, &entry.record, &held.day.result.terms) != OK ||
         rolls_get_block(node, sim_dates[day], 0, &block) != OK)
         return;
     for (size_t i = 0; i < block.count; i++)

@@ -297,17 +297,18 @@ static void test_a_roll_is_checked_once_until_it_is_deleted(void **state)
 {
     struct hq *hq = *state;
     struct tally_record record = { .tally = { .date = clock_wall_day() } };
+    const struct day_terms terms = { .date = record.tally.date };
 
     put_all(hq);
     record.figures.by_status[0][MEMBER_ACTIVE - 1] = record.tally.active[0] = MEMBERS;
     assert_non_null(turn_write(hq->node));
     assert_ok(rolls_freeze(hq->node, &record));
-    assert_ok(rolls_has(hq->node, &record.tally));
+    assert_ok(rolls_has(hq->node, &record, &terms));
     (void)take_work();
-    assert_ok(rolls_has(hq->node, &record.tally));
+    assert_ok(rolls_has(hq->node, &record, &terms));
     assert_int_equal(take_work(), 0);
     assert_ok(rolls_forget(hq->node, record.tally.date));
-    assert_status(rolls_has(hq->node, &record.tally), MISMATCH);
+    assert_status(rolls_has(hq->node, &record, &terms), MISMATCH);
 }
 
 /* --- background work ---------------------------------------------------------------------- */

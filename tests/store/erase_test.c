@@ -3,6 +3,7 @@
  * node believes of what others say that they forgot. */
 #include "tests/store/node_fixture.h"
 
+#include "daemon/days/checked.h"
 #include "daemon/days/rolls.h"
 #include "daemon/erasure/confirmations.h"
 #include "daemon/erasure/erase.h"
@@ -541,15 +542,15 @@ static void test_long_rolls_and_queues_take_several_turns(void **state)
     }
     for (int i = 0; i < BLOCKS; i++) {
         (void)snprintf(text, sizeof text, META_ROLL "2024-01-01.%08d", i);
-        assert_ok(store_put_meta(turn_write(hq->node), text,
-                                 slice_of(&block, HASH_SIZE + sizeof block.places[0])));
+        assert_ok(checked_put(turn_write(hq->node), text,
+                              slice_of(&block, HASH_SIZE + sizeof block.places[0])));
     }
     (void)erase(hq, ids[0]);
     turns(hq, 5);
     assert_ok(reviews_next(turn_read(hq->node), NULL, &review));
     erase_wholly(hq, ids[0]);
     assert_status(reviews_next(turn_read(hq->node), NULL, &review), NOT_FOUND);
-    assert_ok(store_get_meta(turn_read(hq->node), text, &last));
+    assert_ok(checked_get(turn_read(hq->node), text, &last));
     assert_null(memmem(last.data, last.size, block.places[0].id, ID_SIZE));
 }
 

@@ -219,9 +219,12 @@ static enum exit_code print_findings(const struct options *options, const json_t
         { "ID", "id", NULL, 0, 0 },
         { "SECOND RECORD", "other_id", NULL, 0, 0 },
     };
+    const json_t *rolls = json_object_get(result, "damaged_rolls");
     const json_t *alarms = json_object_get(result, "alarms");
     const json_t *findings = json_object_get(result, "findings");
 
+    JSON_FOR_EACH (roll, rolls)
+        alarm_print(options, roll);
     JSON_FOR_EACH (alarm, alarms)
         alarm_print(options, alarm);
     if (!options->verbose || options->form != OUTPUT_TEXT || json_array_size(findings) == 0)
@@ -235,9 +238,9 @@ COMMAND(verify, "verify", "", "[--deep] [--against hq|CHAPTER]",
         "chapter signed. If any copy differs, the command names the chapter and the\n"
         "exit code is 4.\n"
         "\n"
-        "  --deep          recompute the checksums from the stored records, and report\n"
-        "                  faulty members, such as duplicates (-v lists each one). These\n"
-        "                  do not change the exit code.\n"
+        "  --deep          recompute the checksums from the stored records, and check the\n"
+        "                  voter rolls. Also report faulty members, such as duplicates\n"
+        "                  (-v lists each one). These do not change the exit code.\n"
         "  --against NODE  also compare with another node (hq or a chapter's code)\n"
         "\n"
         "Example:\n"
@@ -259,6 +262,7 @@ static enum exit_code run_verify(struct session *session, struct arguments argum
     if (code != EXIT_OK)
         return code;
     differs = json_array_size(json_object_get(result, "differences")) > 0 ||
+              json_array_size(json_object_get(result, "damaged_rolls")) > 0 ||
               json_count(result, "ok") < json_count(result, "origins");
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);

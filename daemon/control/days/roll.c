@@ -3,6 +3,7 @@
  * federation.  "roll.list" also names the people in doubt. */
 #include "proto/members/roll.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/days/damaged_rolls.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/days/day_classes.h"
 #include "daemon/control/days/doubts.h"
@@ -24,40 +25,44 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Open this chapter's roll for the request's date.  If id is given, build that member's
- * proof. */
-static enum status open_roll(struct request *request, const uint8_t *id, struct roll_line *out)
+/* Get the request's date, and the tally that names this chapter's roll. */
+static enum status open_roll(struct request *request, struct ledger_day *held,
+                             struct ledger_entry *entry)
 {
     struct node *node = request->node;
-    struct ledger_entry entry;
-    struct ledger_day held;
     enum ledger_slot slot;
     size_t index;
-    enum status status = day_of_request(request, DAY_OPENED, &held);
+    const enum status status = day_of_request(request, DAY_OPENED, held);
 
-    memset(out, 0, sizeof *out);
     if (status != OK)
         return status;
-    if (held.day.result.terms.purpose != FOR_ELECTION)
+    if (held->day.result.terms.purpose != FOR_ELECTION)
         return request_refuse(
             request, REFUSAL("no-roll"), NOT_FOUND, "chapterctl days list",
             "that count date has no voter roll because HQ did not declare it for an election");
-    if (ledger_has_group(&held, node->self->code))
+    if (ledger_has_group(held, node->self->code))
         return request_refuse(
             request, REFUSAL("no-roll"), NOT_FOUND,
             "ask the member's own chapter for the proof",
             "%s was counted as an interest group on that date, so it has no voter "
             "roll. Its members vote through their chapters.",
             node->self->code);
-    index = ledger_index_of(&held.day, node->self->code);
-    if (index == held.day.result.count ||
-        ledger_get_counting(node, &held.day, index, &entry, &slot) != OK ||
-        !entry.record.tally.has_roll)
+    index = ledger_index_of(&held->day, node->self->code);
+    if (index == held->day.result.count ||
+        ledger_get_counting(node, &held->day, index, entry, &slot) != OK ||
+        !entry->record.tally.has_roll)
         return request_refuse(request, REFUSAL("no-roll"), NOT_FOUND,
                               "chapterctl days show DATE",
                               "this chapter has no valid voter roll for that date. Either it "
                               "did not sign one, or HQ closed the count without it.");
-    status = rolls_prove(node, &entry.record.tally, id, out);
+    return OK;
+}
+
+/* Explain why the roll could not be read. */
+static enum status refuse_roll(struct request *request, int32_t date, enum status status)
+{
+    if (status == STORE_DAMAGED)
+        return damaged_rolls_refuse(request, date);
     if (status == MISMATCH)
         return request_refuse(request, REFUSAL("no-roll"), NOT_FOUND,
                               "restore a backup made after that date to get the roll. Proofs "
@@ -71,17 +76,22 @@ static enum status open_roll(struct request *request, const uint8_t *id, struct 
             "that id is not on the voter roll. The person was not an active member of this "
             "chapter when the count date began, had no right to vote, or has been erased. A "
             "member who joined through HQ is on HQ's roll.");
-    return status == OK ? OK : request_store_error(request, status);
+    return request_store_error(request, status);
 }
 
 enum status control_roll_prove(struct request *request, struct mp_writer *writer)
 {
     char text[ROLL_LINE_SIZE];
+    struct ledger_entry entry;
+    struct ledger_day held;
     struct roll_line line;
-    const enum status status = open_roll(request, ARGUMENT(request, id)->id, &line);
+    enum status status = open_roll(request, &held, &entry);
 
     if (status != OK)
         return status;
+    if ((status = rolls_prove(request->node, &entry.record, &held.day.result.terms,
+                              ARGUMENT(request, id)->id, &line)) != OK)
+        return refuse_roll(request, held.day.result.terms.date, status);
     roll_line_format(&line, text);
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", line.code);
@@ -175,6 +185,8 @@ static enum status list_all(struct request *request, struct ledger_day *held, si
             ROLL_KEPT_DAYS);
     if (*index == 0 || voters->date != held->day.result.terms.date) {
         voters_done(voters);
+        if ((status = damaged_rolls_check_lists(request, &held->day)) != OK)
+            return status;
         status = voters_list(node, &held->day, voters);
     }
     for (; status == OK && *index < voters->count && rows->items.size < CONTROL_PAGE_SIZE;
@@ -188,17 +200,27 @@ static enum status list_all(struct request *request, struct ledger_day *held, si
     return status == OK ? OK : day_lacks(request, status, "a chapter");
 }
 
-static enum status list_own(struct request *request, size_t *index, struct listing *rows)
+/* The first page checks the whole roll.  The others rely on that and on their block's checksum,
+ * so that a listing takes linear time. */
+static enum status list_own(struct request *request, struct ledger_day *held, size_t *index,
+                            struct listing *rows)
 {
     struct node *node = request->node;
     struct roll_block block = { .count = 0 };
-    struct roll_line line;
-    enum status status =
-        *index != 0 ? day_await_ledger(request) : open_roll(request, NULL, &line);
+    struct ledger_entry entry;
+    enum status status = open_roll(request, held, &entry);
 
     if (status != OK)
         return status;
-    status = rolls_get_block(node, (int32_t)ARGUMENT(request, date)->number, *index, &block);
+    const struct day_terms *terms = &held->day.result.terms;
+    const uint64_t places = kinds_sum(entry.record.tally.active);
+
+    status = *index == 0 ? rolls_check(node, &entry.record, terms)
+                         : rolls_has(node, &entry.record, terms);
+    if (status == OK && *index * ROLL_BLOCK < places)
+        status = rolls_get_block(node, terms->date, *index, &block);
+    if (status != OK)
+        return refuse_roll(request, terms->date, status == NOT_FOUND ? MISMATCH : status);
     for (size_t i = 0; i < block.count && status == OK; i++) {
         const struct roll_place *place = &block.places[i];
         struct voter voter = { .feed = place->kind == KIND_NONE ? NO_PEER : node->feeds->own,
@@ -209,8 +231,8 @@ static enum status list_own(struct request *request, size_t *index, struct listi
         if (!roll_place_lacks_vote(place))
             status = write_voter(node, &voter, NULL, listing_add(rows));
     }
-    *index = block.count == ROLL_BLOCK ? *index + 1 : 0;
-    return status == OK || status == NOT_FOUND ? OK : request_store_error(request, status);
+    *index = (*index + 1) * ROLL_BLOCK < places ? *index + 1 : 0;
+    return status == OK ? OK : request_store_error(request, status);
 }
 
 struct naming {
@@ -271,6 +293,8 @@ static enum status list_doubted(struct request *request, struct ledger_day *held
     if (!request->node->self->is_hq)
         return request_error(request, REFUSED, "run this command at HQ",
                              "only HQ can name the people in doubt");
+    if ((status = damaged_rolls_check_lists(request, &held->day)) != OK)
+        return status;
     status = doubts_walk(request->node, &held->day, name_doubted, &naming);
     *index = status == AGAIN ? naming.count : 0;
     return status == OK || status == AGAIN ? OK : request_store_error(request, status);
@@ -300,7 +324,7 @@ enum status control_roll_list(struct request *request, struct mp_writer *writer)
     else if (all)
         status = list_all(request, &held, &index, &rows);
     else
-        status = list_own(request, &index, &rows);
+        status = list_own(request, &held, &index, &rows);
     if (status != OK)
         return status;
     const size_t map = mp_map_begin(writer);

@@ -2,10 +2,11 @@
 /* verify.c - Handle "verify": check the local copy of each feed against its signed head.
  *
  * The command can also compare this node's position in each feed with a peer's, and report
- * the findings of a new audit. */
+ * the findings of a new audit and the damaged voter rolls. */
 #include "daemon/records/verify.h"
 #include "daemon/audit/audit.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/days/damaged_rolls.h"
 #include "daemon/control/diagnosis/audit_report.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/request.h"
@@ -182,7 +183,7 @@ static bool differs_locally(const struct verify_result *result, const char *orig
     return false;
 }
 
-static void write_result(struct request *request, struct mp_writer *writer)
+static enum status write_result(struct request *request, struct mp_writer *writer)
 {
     const struct verify_result *result = request->verified;
     const struct node *node = request->node;
@@ -190,6 +191,7 @@ static void write_result(struct request *request, struct mp_writer *writer)
     const bool deep = ARGUMENT(request, deep)->flag;
     size_t differences = result->difference_count;
     uint64_t bad = result->difference_count;
+    enum status status;
 
     for (uint32_t i = 0; against && i < node->feeds->replica.feed_count; i++)
         if (!stands_alike(request, i)) {
@@ -201,6 +203,8 @@ static void write_result(struct request *request, struct mp_writer *writer)
     const size_t map = mp_map_begin(writer);
     if (deep)
         audit_report_write(request, AUDIT_SHOW_ALL, writer);
+    if (deep && (status = damaged_rolls_write(request, writer)) != OK)
+        return status;
     mp_write_key_bool(writer, "deep", deep);
     mp_write_text(writer, "differences");
     mp_write_array(writer, differences);
@@ -215,6 +219,7 @@ static void write_result(struct request *request, struct mp_writer *writer)
     mp_write_key_uint(writer, "ok", bad < result->origins ? result->origins - bad : 0);
     mp_write_key_uint(writer, "origins", result->origins);
     mp_map_end(writer, map);
+    return OK;
 }
 
 enum status control_verify(struct request *request, struct mp_writer *writer)
@@ -243,6 +248,5 @@ enum status control_verify(struct request *request, struct mp_writer *writer)
         return request_error(request, NO_MEMORY, "try again", "%s", status_text(NO_MEMORY));
     if (against->given && (status = hear_other(request)) != OK)
         return status;
-    write_result(request, writer);
-    return OK;
+    return write_result(request, writer);
 }
