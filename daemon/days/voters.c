@@ -206,6 +206,8 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
         const bool lacks_dates =
             terms->paid_up && counted_lists_lacks_dates(list, &tally.record);
 
+        if (list.is_damaged)
+            return STORE_DAMAGED;
         breakdown_voters(terms, &tally.record.claimed, signed_voters);
         chapter->signed_count = kinds_sum(signed_voters);
         chapter->withholds =

@@ -100,6 +100,7 @@ const texts = new Map(Object.entries({
     "not-received": _("Some of the figures have not arrived here yet. Try again later."),
     "rates-required": _("Enter a currency and at least one rate."),
     "result-not-shared": _("No chapter has received the result yet. Try again when a chapter is online."),
+    "roll-damaged": _("The list of voters is damaged on this computer, but the count remains valid. Ask your administrator to restore a backup."),
     "too-many-dates": _("No more count dates can be added. Use the first of a month."),
 
     /* A chapter, at headquarters */
