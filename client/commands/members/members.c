@@ -312,9 +312,9 @@ COMMAND(members_lapse, "members", "lapse", "[--confirm] [--dry-run]",
         "Sets the status of active members whose expiry date has passed to lapsed.\n"
         "Members in their grace period stay active. See: chapterctl help members year\n"
         "\n"
-        "  --confirm  go ahead even if this affects more than five members and more\n"
-        "             than 10% of the active members. This also confirms the erasures\n"
-        "             from HQ and the changes to linked members after an upgrade.\n"
+        "  --confirm  include the lapses that wait after a restore. This also confirms\n"
+        "             the erasures from HQ and the changes to linked members after an\n"
+        "             upgrade.\n"
         "  --dry-run  show what would happen, and change nothing\n",
         RULES({ "--confirm", "confirm", ARGUMENT_FLAG },
               { "--dry-run", "dry_run", ARGUMENT_FLAG }));
@@ -346,11 +346,11 @@ static enum exit_code run_members_lapse(struct session *session, struct argument
             print_line("%lld more %s still in the grace period", json_count(result, "in_grace"),
                        json_plural(result, "in_grace", "is", "are"));
         if (due > json_count(result, "lapsed"))
-            report_notice(
-                options,
-                "to mark all of them as lapsed, run: %s members lapse --confirm   (if your "
-                "memberships normally end together, see: %s help members year)",
-                options->program, options->program);
+            report_notice(options,
+                          "lapses wait after a restore. Enter the lost renewals, and then run: "
+                          "%s members "
+                          "lapse --confirm",
+                          options->program);
         print_endings(options, json_object_get(result, "endings"));
     }
     if (json_object_get(result, "clock_doubt") != NULL)

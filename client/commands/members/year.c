@@ -57,14 +57,14 @@ static void print_year(const struct options *options, const json_t *year)
 COMMAND(members_year, "members", "year", "[FIELD=VALUE...]",
         "show or set the day on which memberships end", WORDS(0, 3),
         "  ends=MM-DD    the last day of the membership year. New and renewed\n"
-        "                memberships end on it, and lapse without confirmation.\n"
+        "                memberships end on it.\n"
         "  grace_days=N  keep expired members active for N days, from 0 to 365.\n"
         "  fee=WHO       who charges the members who joined at HQ: hq or chapter\n"
         "\n"
         "HQ must choose grace_days before it declares a count date. Each field can be\n"
         "none. A chapter inherits HQ's values with ends=hq and grace_days=hq.\n"
         "A field that you leave out stays as it is, and FIELD= clears it. Only fee\n"
-        "changes end dates. Lapses follow a new year from the next midnight (UTC).\n"
+        "changes end dates. Lapses follow a change from the next midnight (UTC).\n"
         "\n"
         "Example:\n"
         "  chapterctl members year ends=12-31 grace_days=30\n");

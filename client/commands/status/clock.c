@@ -11,7 +11,7 @@ COMMAND(clock_confirm, "clock", "confirm", "DATE",
         "confirm that this computer's clock is right", WORDS(1, 1),
         "Use this when chapterctl status doubts the clock and no other node can confirm\n"
         "it. DATE is today's date in UTC, and must match the clock. Take it from a\n"
-        "calendar. A wrong date can lapse members, and that is not undone.\n"
+        "calendar. A wrong date can start a count, and that is not undone.\n"
         "\n"
         "Example:\n"
         "  chapterctl clock confirm 2027-03-10\n");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* action_lapse.js - Name the expired members who wait for confirmation, and mark them as lapsed.
- * The same request confirms the erasures and changes from headquarters that wait. */
+/* action_lapse.js - Confirm the erasures and changes from headquarters that wait.  The same request
+ * makes the lapses that wait after a restore, so the dialog names those members too. */
 import { counted, drawGroup, undoButton } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el } from "./dom.js";
@@ -55,7 +55,7 @@ export async function confirmLapses(changed) {
         content: [!onlyEndings && [el("p", {}, _("Lapsed members are not counted. Renew those who have paid first. If you renew a member later, they become active again.")),
                                    drawMembers(preview)],
                   endings && drawEndings(endings, onlyEndings)],
-        confirm: endings ? _("Confirm") : preview.lapsed > 0 && _("Mark as lapsed"),
+        confirm: (endings !== undefined || preview.lapsed > 0) && _("Confirm"),
         danger: endings?.erasures > 0,
         run: ({ erase }) => ask("members.lapse", { confirm: true, count: erase ? endings.erasures : 0 }),
     });

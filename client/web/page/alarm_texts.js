@@ -53,8 +53,6 @@ const urgent = {
                                    "Since the update, headquarters decides the details of people on both lists. The changes to {count} members wait until you confirm.", count),
     "endings-waiting": (count) => n_("Headquarters has erased {count} of your members. Nothing changes here until you confirm.",
                                      "Headquarters has erased {count} of your members. They stay as they are until you confirm.", count),
-    "lapses-waiting": (count) => n_("{count} membership has expired. It is still counted as active until you confirm.",
-                                    "{count} memberships have expired. They are still counted as active until you confirm.", count),
 };
 
 /* Why an automatic backup failed (daemon/io/backup_fault.h). */
@@ -97,8 +95,8 @@ const reminders = {
                                   "{name}: {count} people are members twice after a transfer. Agree which records stay, and remove the others.", count),
     "number-twice": (count) => n_("{name}: {count} member has the same member number as another. Merge the two, or change one number.",
                                   "{name}: {count} members have the same member number as another. Merge the duplicates, or change their numbers.", count),
-    "lapsed-paid-up": (count) => n_("{name}: {count} member has paid, but was lapsed automatically and is not counted. Set the status to active.",
-                                    "{name}: {count} members have paid, but were lapsed automatically and are not counted. Set their status to active.", count),
+    "lapsed-paid-up": (count) => n_("{name}: {count} member has paid, but was lapsed by mistake and is not counted. Set the status to active.",
+                                    "{name}: {count} members have paid, but were lapsed by mistake and are not counted. Set their status to active.", count),
     "member-nameless": (count) => n_("{count} member has no name. Enter it from your own records, or ask the former chapter.",
                                      "{count} members have no name. Enter the names from your own records, or ask the former chapter.", count),
     "member-lost": _("Some transferred members are in no chapter. Ask your administrator to enter them again."),
@@ -131,8 +129,8 @@ const reminders = {
     "transfers-refused": (count) => n_("{count} transfer was refused. The member stays in your chapter.",
                                        "{count} transfers were refused. The members stay in your chapter.", count),
     "transfers-unanswered": _("Some transfers have had no answer for a week. The members are still in your chapter. Ask the other chapter."),
-    "lapses-foreseen": (count) => n_("{count} membership expires before the count on {date}, and would still be counted as active. Renew it if it has been paid.",
-                                     "{count} memberships expire before the count on {date}, and would still be counted as active. Renew those that have been paid.", count),
+    "lapses-foreseen": (count) => n_("{count} membership expires before the count on {date}, and will not be counted. Renew it if it has been paid.",
+                                     "{count} memberships expire before the count on {date}, and will not be counted. Renew those that have been paid.", count),
     "removals-refused": _("An unusually large number of removals was stopped. If you intended them, remove those members again and confirm."),
     "term-ended": _("{name}: the term of office ended on {date}. Enter the successor."),
     "term-ending": _("{name}: the term of office ends on {date}. Enter the successor."),

@@ -31,7 +31,7 @@ const doubts = {
     past_grace: {
         say: (count) => n_("{count} membership has ended, but is not marked as lapsed.",
                            "{count} memberships have ended, but are not marked as lapsed.", count),
-        remedy: _("Enter the renewals, and then click Mark as lapsed under Members."),
+        remedy: _("Ask the secretary to enter the renewals, and to follow the advice on the status page."),
     },
     undated: {
         say: (count) => n_("{count} member has no end date.", "{count} members have no end date.", count),

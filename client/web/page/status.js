@@ -35,8 +35,7 @@ function drawFacts({ node, peers }, summary, page) {
 }
 
 export function showStatus(main, page) {
-    const labels = new Map([["lapses-waiting", _("Mark as lapsed")], ["endings-waiting", _("Review and confirm")],
-                            ["links-waiting", _("Review and confirm")]]);
+    const labels = new Map([["endings-waiting", _("Review and confirm")], ["links-waiting", _("Review and confirm")]]);
     const toolsOf = (code) => labels.has(code) && !page.readOnly &&
         el("p", {}, action(labels.get(code), () => confirmLapses(look)));
     const section = (title, problems) => problems.length > 0 && [el("h2", {}, title), drawProblems(problems, toolsOf)];

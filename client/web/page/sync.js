@@ -82,7 +82,7 @@ async function fillDetails({ target }) {
 }
 
 function drawBanner({ tone, text, code, details, failed }) {
-    const sentence = el("p", {}, text, ["lapses-waiting", "endings-waiting", "links-waiting"].includes(code) &&
+    const sentence = el("p", {}, text, ["endings-waiting", "links-waiting"].includes(code) &&
         [" ", el("a", { href: "#/status" }, _("See what to do"))]);
 
     if (!text) {

@@ -20,7 +20,7 @@ struct alarm_code {
     bool mild; /* use the lower level of a code that has two */
 };
 
-/* Example: ALARM("lapses-waiting", .count = 40).  A test finds the codes by looking for this
+/* Example: ALARM("endings-waiting", .count = 40).  A test finds the codes by looking for this
  * macro. */
 #define ALARM(...) ((struct alarm_code){ .code = __VA_ARGS__ })
 

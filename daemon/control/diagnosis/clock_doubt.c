@@ -13,7 +13,6 @@
 
 #include <stdlib.h>
 
-#define CHECK_LAPSED "Check the expiry dates in chapterctl members list --status lapsed. "
 #define HOUR_S 3600
 #define ROUND_MS 1800000 /* a hello states a clock only to a quarter of an hour */
 #define ZONE_MS_MAX (15 * HOUR_S * 1000)
@@ -85,8 +84,8 @@ static bool by_doubt(struct node *node, struct finding *out)
     if (today_doubt(node) == TODAY_BEHIND)
         return finding_is(
             out, CAUSE_CLOCK,
-            "If the clock was ahead then, members may have lapsed too early. " CHECK_LAPSED
-            "Lapsing and the deletion of old history wait until the date is confirmed.");
+            "Lapsing and the deletion of old history wait until the date is confirmed. Members "
+            "who have lapsed too early then become active again.");
     return finding_is(
         out, CAUSE_CLOCK,
         "Your data is safe, and you can edit members. Lapsing and the deletion of "
@@ -107,8 +106,8 @@ static bool by_early_opening(struct node *node, struct finding *out)
         return finding_is(
             out, CAUSE_CLOCK,
             "the count date %s is open, but has not begun by this machine's clock. If the "
-            "clock was ahead, members were counted and lapsed too early. " CHECK_LAPSED
-            "The date cannot be counted again.",
+            "clock was ahead, members were counted too early. The date cannot be counted "
+            "again.",
             date_format(newest, text));
     }
     if (!today_peers_deny(node, newest))
