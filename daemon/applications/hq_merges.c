@@ -261,7 +261,9 @@ static enum status relink(struct node *node, const uint8_t id[ID_SIZE],
     uuid_format(note->former, hq_id);
     node->linked->ask_again = true;
     const enum status status = link_write(
-        node, id, (struct write_op){ .source = FROM_LINK, .hq_layer = mp_writer_bytes(&layer) },
+        node, id,
+        (struct write_op){
+            .source = FROM_LINK, .follows_hq = true, .hq_layer = mp_writer_bytes(&layer) },
         (struct link_field[]){ { LINK_STATE_FIELD, link_state_format(state, state_text) },
                                { HQ_ID_FIELD, hq_id },
                                { HQ_VERSION_FIELD, "" },

@@ -37,6 +37,17 @@ const struct policy *policy_of(const struct write_op *op)
     return &policies[op->source];
 }
 
+enum policy_death policy_of_death(const struct write_op *op)
+{
+    static const enum policy_death exceptions[WRITE_SOURCES] = {
+        [FROM_HAND] = DEATH_CORRECTED, [FROM_RESENT] = DEATH_DELETED,
+        [FROM_UNDO] = DEATH_DELETED,   [FROM_HQ] = DEATH_NEWER,
+        [FROM_UPKEEP] = DEATH_NEWER,   [FROM_REFILL] = DEATH_NEWER,
+    };
+
+    return exceptions[op->source];
+}
+
 bool policy_is_listed(const struct write_op *op)
 {
     return policy_of(op)->facts == FACTS_KEPT || policy_of(op)->facts == FACTS_MIRRORED;

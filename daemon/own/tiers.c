@@ -6,6 +6,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/members/classes.h"
+#include "proto/members/death.h"
 #include "proto/members/layers.h"
 #include "proto/members/life.h"
 #include "proto/members/person.h"
@@ -78,11 +79,23 @@ static bool says_no_mail(struct slice field, struct slice raw)
     return mail_is_refused(mp_read_str(&reader, RECORD_SIZE_MAX));
 }
 
+bool tiers_is_death(struct slice field, struct slice raw)
+{
+    struct mp_reader reader;
+
+    if (!slice_is_text(field, DEATH_FIELD))
+        return slice_is_text(field, DEATH_MARK_FIELD);
+    mp_reader_init(&reader, raw);
+    return death_is_value(mp_read_str(&reader, RECORD_SIZE_MAX));
+}
+
 enum tier tiers_of_value(const struct tier_config *tier_config, struct slice field,
                          struct slice raw, bool organization)
 {
     bool with_address = says_no_mail(field, raw);
 
+    if (tiers_is_death(field, raw))
+        return TIER_HQ;
     /* The mark stands for an end date, and must outlast a lost disk or a merger like one. */
     if (slice_is_text(field, LIFE_FIELD))
         field = slice_of_text("expires");

@@ -3,6 +3,7 @@
 #include "proto/members/applicants.h"
 #include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
+#include "proto/members/death.h"
 #include "proto/members/mirrored.h"
 
 #include <sodium.h>
@@ -153,7 +154,7 @@ void applicant_copy_fields(struct mp_writer *writer, struct slice fields)
     struct mp_fields field = mp_fields_of_validated(fields, SIZE_MAX, SIZE_MAX);
 
     while (mp_fields_next(&field)) {
-        if (applicant_is_shared(field.name)) {
+        if (applicant_is_shared(field.name) || slice_is_text(field.name, DEATH_MARK_FIELD)) {
             mp_write_str(writer, field.name);
             mp_write_raw(writer, field.raw);
         }

@@ -3,6 +3,7 @@
 #include "proto/members/layers.h"
 #include "proto/base/mp_fields.h"
 #include "proto/members/application.h"
+#include "proto/members/death.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -28,7 +29,8 @@ bool layers_is_hidden(struct slice name)
     return field_is_internal(name) &&
            (layers_base_name(name).size != name.size || slice_is_text(name, LINK_STATE_FIELD) ||
             slice_is_text(name, ANSWERED_FIELD) || slice_is_text(name, APPLIED_FIELD) ||
-            slice_is_text(name, DECIDED_FIELD) || slice_is_text(name, REOPENED_FIELD));
+            slice_is_text(name, DECIDED_FIELD) || slice_is_text(name, REOPENED_FIELD) ||
+            slice_is_text(name, DEATH_MARK_FIELD));
 }
 
 bool layers_is_link(struct slice name)

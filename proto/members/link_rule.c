@@ -4,6 +4,7 @@
 #include "proto/base/text_add.h"
 #include "proto/members/application.h"
 #include "proto/members/classes.h"
+#include "proto/members/death.h"
 #include "proto/members/person.h"
 
 #include <inttypes.h>
@@ -95,6 +96,11 @@ bool link_is_listed(const char *code, const uint8_t id[ID_SIZE],
 
 /* --- the function ------------------------------------------------------------------------- */
 
+static bool has_died(const struct layers *layers)
+{
+    return death_mark_says_died(death_mark_of(layers_get(layers, DEATH_MARK_FIELD).own));
+}
+
 static enum member_status status_of(const struct layers *layers, struct link_state state,
                                     enum member_status at_hq, struct link_outcome outcome)
 {
@@ -104,7 +110,7 @@ static enum member_status status_of(const struct layers *layers, struct link_sta
         return has_own_name(layers) || state.held ? answer : MEMBER_LEFT;
     if (!outcome.is_linked)
         return MEMBER_LEFT;
-    if (answer == MEMBER_LEFT && state.applied_s != 0 &&
+    if (answer == MEMBER_LEFT && state.applied_s != 0 && !has_died(layers) &&
         state.applied_s >= application_number(layers_get(layers, ANSWERED_FIELD).own))
         return MEMBER_PENDING;
     if (answer != MEMBER_ACTIVE && answer != MEMBER_LAPSED)
@@ -133,6 +139,8 @@ static bool hq_decides(const struct layer_field *field, const struct link_terms 
 {
     if (is_of_membership(field->name, terms))
         return hq_covers;
+    if (slice_is_text(field->name, DEATH_FIELD) && death_is_value(field->own))
+        return false;
     if (slice_is_text(field->name, "mail") &&
         (mail_is_refused(field->own) || mail_is_refused(field->hq)))
         return !mail_is_refused(field->own);

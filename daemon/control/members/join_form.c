@@ -16,6 +16,7 @@
 #include "proto/base/words.h"
 #include "proto/fields.h"
 #include "proto/members/application.h"
+#include "proto/members/death.h"
 #include "proto/scope.h"
 
 #include <ctype.h>
@@ -24,7 +25,8 @@
 
 /* A form may set these standard fields, and any custom field that the daemon does not write. */
 #define OPEN_FIELDS "city country email kind language mail member_class name phone"
-#define RESERVED_FIELDS FIELDS_ALL "id chapter seq " ANSWERS_FIELD " " HOME_FIELD
+#define RESERVED_FIELDS                                                                        \
+    FIELDS_ALL "id chapter seq " ANSWERS_FIELD " " HOME_FIELD " " DEATH_FIELD
 
 static bool is_full(struct node *node)
 {
