@@ -23,6 +23,7 @@ const links = [
     [["source-unreadable", "source-too-short", "source-header", "source-question", "source-undone", "source-stopped",
       "source-rejected", "list-question"], "#/lists", _("Show the scheduled import")],
     [["lapses-foreseen", "year-offered", "year-suggested"], "#/settings", _("Set the membership year")],
+    [["grace-unset"], "#/settings", _("Choose a grace period")],
     [["applicants-in-review"], "#/members?status=pending", _("Show applicants")],
     [["rows-in-review"], "#/review", _("Review the waiting rows")],
     [["amounts-lost"], "#/funding", _("Show funding")],

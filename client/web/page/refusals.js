@@ -90,6 +90,7 @@ const texts = new Map(Object.entries({
     "due-too-early": _("The due date cannot be before the count date."),
     "election-fixed": _("An election can only be changed until {limit} days before it."),
     "figures-missing": _("Some chapters have not sent their figures yet."),
+    "grace-unset": _("Choose a grace period first, under Settings."),
     "has-signed": _("A chapter ({chapter}) has just sent its figures and can no longer be left out."),
     "no-count": _("There is no count for this date."),
     "no-details": _("This date was closed without figures by class."),
