@@ -54,12 +54,16 @@ static bool find_member(struct node *node, const struct change *record, bool is_
            (!is_reopened || member->version >= application_version(record->value[TIER_HQ]));
 }
 
-/* A restored record has no answers either, but its link is not new. */
+/* A restored record has no answers either, but its link is not new.  A member who was linked by
+ * the key of an inactive record has no version, and may still have a removed record's layer. */
 static bool is_new_answer(const struct change *record, const char *code,
                           const struct linked_member *member, const struct layers *layers)
 {
-    return is_unanswered(record, code) &&
-           (member->link == HQ_LINK_EXTRA || !link_has_hq_layer(layers));
+    if (!is_unanswered(record, code))
+        return false;
+    if (member->link == HQ_LINK_ENDED && member->version == 0)
+        return true;
+    return member->link == HQ_LINK_EXTRA || !link_has_hq_layer(layers);
 }
 
 /* A chapter before version 1.9.0 may leave the other person's member with the kept record. */

@@ -80,6 +80,21 @@ def test_a_returning_member_brings_no_old_class():
               [("individual", None), ("organization", None)])
 
 
+def test_a_second_record_takes_the_class_too():
+    """The chapter's member still has the values of the first record, which HQ has removed."""
+    with federation() as (f, hq, fr):
+        ida = fr.add(**row("Ida Graf", member_class="student"))["id"]
+        first = answered(hq, sign_up(hq, "Ida Graf", "fr"))["id"]
+        becomes(fr, ida, hq_link="home")
+        hq.ctl("members", "remove", first, "--confirm")
+        becomes(fr, ida, hq_link="ended")
+        second = sign_up(hq, "Ida Graf", "fr", status="left")
+        answered(hq, second, "left")
+        hq.ctl("members", "edit", second, "status=active")
+        equal(answered(hq, second).get("member_class"), "student")
+        becomes(fr, ida, member_class="student", hq_link="home")
+
+
 def test_hq_is_told_what_it_takes():
     def add(name, *fields):
         words = ["%s=%s" % pair for pair in row(name, applies_to="fr").items()]
