@@ -205,15 +205,18 @@ class Certificate:
     def check_tallies(self, tallies: list[bytes]) -> None:
         self.signers: list[bytes] = []
         self.tallies: list[tuple[str, bytes, bytes]] = []
+        self.mergers: dict[str, str] = {}  # dissolved chapters and their receivers (R23.39)
         for tally in tallies:
             _, body, signature = decode(tally, (1, bytes, bytes))
-            of, code, date, _, _, _, _, key, *figures, _, _ = decode(body, TALLY)
+            of, code, date, _, epoch, _, head, key, *figures, _, _ = decode(body, TALLY)
             need((of, date) == (self.federation, self.date) and ascends([*self.billed, code]),
                  "a tally does not belong there")
             need(is_signed(b"chapterd tally 1", body, signature, key), "a tally is not signed")
             if key not in self.keys:
                 need(code != "hq" and key not in self.signers, "a tally has another's key")
                 self.signers.append(key)
+            elif epoch == 0 and head[0]:
+                self.mergers[code] = head.partition(b"\0")[0].decode("latin-1")
             self.tallies.append((code, key, sha256(tally)))
             self.billed[code] = [[kind, "", 0, count, 0] for kind, count in zip(KINDS, figures)]
 
@@ -268,10 +271,14 @@ class Certificate:
 
     def dues(self) -> dict[str, int] | None:
         """Compute each chapter's dues in the currency's smallest unit (R23.26)."""
-        return {code: self.rates["chapter"] + sum(
+        return {home: self.rates["chapter"] + sum(
                     self.rates.get(name, self.rates[KINDS[kind]]) * (count - expired * self.paid_up)
+                    for code, rows in self.billed.items() if self.mergers.get(code, code) == home
                     for kind, name, link, count, expired in rows if link != 2)
-                for code, rows in self.billed.items() if code != "hq"} if self.currency else None
+                for home in self.chapters()} if self.currency else None
+
+    def chapters(self) -> list[str]:
+        return [code for code in self.billed if code != "hq" and code not in self.mergers]
 
 
 def money(amount: int, currency: str) -> str:
@@ -286,7 +293,7 @@ def check(data: bytes, fingerprint: str = "") -> str:
     size = f"{file.memberships} memberships" if file.members is None else f"{file.members} members"
     lines = [f"{file.name!r} (fingerprint {file.federation.hex()[:16]}): {size} "
              f"when {datetime.date(1970, 1, 1) + datetime.timedelta(file.date)} began; "
-             f"{len(file.signers)} of {len(file.billed.keys() - {'hq'})} chapters signed",
+             f"{len(file.signers)} of {len(file.chapters())} chapters signed",
              "voters: not in this file" if file.voters is None else
              "voters: individuals {}, organizations {}, affiliates {}".format(*file.voters)]
     if (dues := file.dues()) is None:

@@ -75,6 +75,22 @@ static json_t *terms_of(const struct day_terms *terms)
                      rates, "no_vote", no_vote, "paid_up", terms->paid_up);
 }
 
+/* R23.39: a chapter pays for the members who are on their way to it. */
+static bool add_incoming(const struct certificate *certificate, const char *code,
+                         struct breakdown *billed)
+{
+    struct breakdown incoming;
+    bool fits = true;
+
+    for (size_t i = 0; i < certificate->result.count; i++) {
+        if (strcmp(certificate->tallies[i].into, code) != 0)
+            continue;
+        (void)certificate_breakdown(certificate, i, &incoming);
+        fits &= breakdown_add(billed, &incoming);
+    }
+    return fits;
+}
+
 /* Add the terms, the figures by class and the dues that follow from them. */
 static void add_details(const struct certificate *certificate, json_t *summary)
 {
@@ -89,11 +105,13 @@ static void add_details(const struct certificate *certificate, json_t *summary)
         (void)certificate_breakdown(certificate, i, &breakdown);
         sum.known &= breakdown_add(&sum, &breakdown);
         struct breakdown billed = breakdown;
-        const bool is_billed = terms->currency[0] != '\0' &&
-                               bill_applies_to(certificate->tallies[i].code) &&
-                               share_apply(certificate->shares, certificate->tallies[i].code,
-                                           terms->paid_up, &billed) &&
-                               bill_compute(terms, &billed, &bill);
+        const bool is_billed =
+            terms->currency[0] != '\0' && bill_applies_to(certificate->tallies[i].code) &&
+            certificate->tallies[i].into[0] == '\0' &&
+            share_apply(certificate->shares, certificate->tallies[i].code, terms->paid_up,
+                        &billed) &&
+            add_incoming(certificate, certificate->tallies[i].code, &billed) &&
+            bill_compute(terms, &billed, &bill);
 
         (void)json_object_update_new(
             row, json_pack("{sosIso}", "classes", classes_of(&breakdown), "linked",
@@ -142,7 +160,9 @@ json_t *checked_summary(const struct checked *checked)
 
         (void)json_object_update_new(row, figures_of(tally->active));
         (void)json_array_append_new(rows, row);
-        if (strcmp(tally->code, "hq") != 0)
+        if (tally->into[0] != '\0')
+            json_set_text(row, "into", tally->into);
+        else if (strcmp(tally->code, "hq") != 0)
             (void)json_array_append_new(certificate->by_hq[i] ? by_hq : signers,
                                         json_string(tally->code));
     }

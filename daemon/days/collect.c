@@ -6,17 +6,16 @@
 #include "daemon/days/collect.h"
 #include "daemon/days/compare.h"
 #include "daemon/days/counted_lists.h"
-#include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
+#include "daemon/days/mergers.h"
 #include "daemon/days/rolls.h"
 #include "daemon/days/shares.h"
-#include "daemon/io/clock.h"
+#include "daemon/days/stand_in.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/day_start.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
-#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/pending_work.h"
@@ -138,42 +137,6 @@ static enum status collect_tally(struct node *node, const char *origin, const ch
                                                                        : OK;
 }
 
-/* R23.14: make HQ's own count of a chapter, starting in the turn that opens the count date.  An
- * HQ that has been restored since then counts as soon as it can. */
-static enum status count_at_hq(struct node *node, const char *code,
-                               const struct day_terms *terms, uint64_t *work)
-{
-    const int32_t date = terms->date;
-    const uint32_t feed = feeds_find(node, code);
-    uint8_t value[RECORD_SIZE_MAX];
-    struct ledger_entry entry;
-    struct mp_writer writer;
-    enum status status = ledger_get(node, date, code, LEDGER_HQ_DRAFT, &entry);
-
-    if (status != NOT_FOUND)
-        return status;
-    if (feed == NO_PEER || node->signing->recovering)
-        return OK;
-    if ((status = compare_count(node, feed, date, &entry.record)) != OK)
-        return status;
-    /* A damaged row must not fail the turn, because the event loop has to repair it. */
-    status = counting_by_class(node, feed, terms, &entry.record.claimed);
-    if (status == OK)
-        status = counting_past_grace(node, feed, &entry.record);
-    if (status != OK && status != STORE_DAMAGED)
-        return status;
-    entry.record.waiting = status == OK ? breakdown_expired(&entry.record.claimed) : 0;
-    for (int kind = 0; kind < KINDS; kind++)
-        for (int state = 0; state < STATUSES; state++)
-            *work += entry.record.figures.by_status[kind][state];
-    entry.record.tally.at = clock_wall_s();
-    mp_writer_init(&writer, value, sizeof value);
-    tally_record_write(&writer, &entry.record, NULL);
-    ASSERT(writer.status == OK);
-    return ledger_put(node, date, code, LEDGER_HQ_DRAFT, mp_writer_bytes(&writer),
-                      &(struct comparison){ .verdict = VERDICT_NOT_HELD });
-}
-
 /* Collect what HQ's feed holds for a count date, apart from the opening tally. */
 static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
 {
@@ -192,16 +155,32 @@ static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
         if (held.day.closed)
             status = collect_tally(node, "hq", code, date, work);
         else if (node->self->is_hq && *work < WORK_MAX &&
-                 (status = count_at_hq(node, code, &held.day.result.terms, work)) == OK)
+                 (status = stand_in_make(node, &held.day, i, work)) == OK)
             status = counted_lists_make(node, &held.day, i, work);
     }
+    return status;
+}
+
+/* HQ: Note whom a feed's tally counts.  Its own feed has the opening, which a restored HQ may get
+ * after the tallies. */
+static enum status note_counted(struct node *node, int32_t date, const char *origin,
+                                uint64_t *work)
+{
+    struct ledger_day held;
+    enum status status = ledger_get_day(node, date, &held);
+    const size_t index = ledger_index_of(&held.day, origin);
+
+    if (status == OK)
+        status = counted_lists_make(node, &held.day, index, work);
+    for (size_t i = 0; i < held.day.result.count && status == OK; i++)
+        if (i == index || strcmp(origin, "hq") == 0)
+            status = mergers_follow(node, &held.day, i);
     return status;
 }
 
 static enum status collect_feed(struct node *node, uint32_t feed, uint64_t *work)
 {
     const char *origin = node->feeds->list[feed]->stored.origin;
-    struct ledger_day held;
     enum status status = OK;
 
     for (size_t i = node->calendar->count; i > 0 && status == OK; i--) {
@@ -213,10 +192,8 @@ static enum status collect_feed(struct node *node, uint32_t feed, uint64_t *work
             (status = collect_tally(node, origin, origin, day->date, work)) == OK &&
             strcmp(origin, "hq") == 0)
             status = collect_day(node, day->date, work);
-        if (status == OK && node->self->is_hq && day->opened && day->purpose != FOR_NOTHING &&
-            (status = ledger_get_day(node, day->date, &held)) == OK)
-            status =
-                counted_lists_make(node, &held.day, ledger_index_of(&held.day, origin), work);
+        if (status == OK && node->self->is_hq && day->opened)
+            status = note_counted(node, day->date, origin, work);
     }
     node->pending_work->tallies[feed] = *work >= WORK_MAX;
     return status;

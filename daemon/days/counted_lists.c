@@ -11,6 +11,7 @@
 #include "daemon/days/checked.h"
 #include "daemon/days/counting.h"
 #include "daemon/days/rolls.h"
+#include "daemon/days/stand_in.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/trail.h"
 #include "daemon/own/history.h"
@@ -113,9 +114,10 @@ bool counted_lists_lacks_dates(struct counted_list list, const struct tally_reco
 /* --- making ------------------------------------------------------------------------------- */
 
 struct making {
-    const struct node *node;
+    struct node *node;
     const struct day_terms *terms;
     const struct tally_record *record;
+    const struct stand_in *stand_in; /* NULL unless HQ counts in the chapter's place */
     bool has_opening;        /* HQ has a list of this chapter from the opening of the date */
     bool opening_is_exact;   /* that list is of the state that the chapter counted */
     uint64_t until;          /* the marks cover the changes up to this one; 0: there are none */
@@ -196,14 +198,21 @@ static void add_entry(struct making *making, struct counted_entry entry,
 static enum status add_changed(struct making *making, struct counted_entry entry,
                                const struct counted_member *member, uint64_t seq)
 {
+    const struct trail_stop here = trail_at(making->record->tally.code, entry.id);
+    uint64_t arrived = 0;
+    const enum status status = trail_arrival_seq(making->node, &here, &arrived);
     uint8_t key[ID_SIZE];
 
+    if (status != OK && status != NOT_FOUND)
+        return status;
     roll_mark(entry.id, key);
     const struct id_entry *mark = id_table_next(&making->marks, key, NULL);
 
     if (mark != NULL) {
         entry.kind = mark->id[0];
         entry.flags |= ENTRY_VOTES;
+    } else if (arrived > making->record->tally.seq) {
+        return OK; /* the former chapter counted the member */
     } else if (seq <= making->until) {
         entry.flags &= (uint8_t)~ENTRY_VOTES;
     } else if (!making->opening_is_exact && seq != UINT64_MAX) {
@@ -225,6 +234,11 @@ static enum status add_present(void *context, const struct counted_member *membe
 
     if (!member->counts)
         return OK;
+    const enum status status =
+        making->stand_in != NULL ? stand_in_includes(making->stand_in, member) : OK;
+
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
     struct counted_entry entry = entry_of(member->id, member->values);
 
     entry.kind = (uint8_t)member->kind;
@@ -233,7 +247,7 @@ static enum status add_present(void *context, const struct counted_member *membe
         entry.flags |= ENTRY_VOTES;
     if (member->expired)
         entry.flags |= ENTRY_EXPIRED;
-    if (member->past_grace)
+    if (member->past_grace && making->stand_in == NULL)
         entry.flags |= ENTRY_PAST_GRACE;
     if (member->home_has_end)
         entry.flags &= (uint8_t)~ENTRY_UNDATED;
@@ -299,10 +313,12 @@ static enum status make(struct node *node, const struct day_terms *terms, uint32
                         uint64_t *work)
 {
     const bool by_hq = occasion == FOR_HQS_COUNT;
+    const struct stand_in stand_in = stand_in_of(node, terms->date, feed, record->tally.into);
     CLEANUP(making_done)
     struct making making = { .node = node,
                              .terms = terms,
                              .record = record,
+                             .stand_in = by_hq ? &stand_in : NULL,
                              .has_homes = record->shares.exists && feed == node->feeds->own };
     const struct tally *tally = &record->tally;
     const struct counting counting = { .feed = feed,
@@ -364,9 +380,9 @@ enum status counted_lists_make(struct node *node, const struct day *day, size_t 
     struct ledger_entry entry;
     enum ledger_slot slot;
 
-    if (day->result.terms.purpose == FOR_NOTHING ||
+    if (index == day->result.count ||
+        (day->result.terms.purpose == FOR_NOTHING && !day_is_merger(day, index)) ||
         date <= node->calendar->newest - ROLL_KEPT_DAYS || node->signing->recovering ||
-        index == day->result.count ||
         ledger_get_counting(node, day, index, &entry, &slot) != OK)
         return OK;
     const char *code = day->tallies[index].code;
@@ -417,6 +433,30 @@ enum status counted_lists_forget_own(struct node *node, int32_t date)
 }
 
 /* --- later changes ------------------------------------------------------------------------ */
+
+enum status counted_lists_remove(struct node *node, const struct tally *tally,
+                                 counted_pick *pick, void *context, bool *out_changed)
+{
+    CLEANUP(mp_writer_done) struct mp_writer entries = { 0 };
+    const struct counted_list list = counted_lists_get(node, tally, LEDGER_HQ_DRAFT);
+    char name[META_NAME_SIZE];
+
+    mp_writer_init_heap(&entries, UINT32_MAX);
+    for (size_t i = 0; i < list.count; i++) {
+        const struct counted_entry *entry = &list.entries[i];
+        const enum status status =
+            entry->flags & ENTRY_ERASED ? NOT_FOUND : pick(context, entry);
+
+        if (status == NOT_FOUND)
+            mp_write_raw(&entries, slice_of(entry, sizeof *entry));
+        else if (status != OK)
+            return status;
+    }
+    *out_changed = entries.size != list.count * sizeof *list.entries;
+    return *out_changed
+               ? put_list(node, name_of(tally->date, tally->code, true, name), &entries)
+               : OK;
+}
 
 /* Check whether a dissolution has deleted the member, and no chapter has taken them in. */
 static bool is_purged(struct node *node, const struct trail_stop *stop)

@@ -55,6 +55,12 @@ enum status counted_lists_forget_own(struct node *node, int32_t date) MUST_CHECK
 /* Get the list for a tally.  It is empty if there is none. */
 struct counted_list counted_lists_get(struct node *node, const struct tally *tally,
                                       enum ledger_slot slot);
+/* Remove the entries for which `pick` returns OK from HQ's own list of a chapter.  It returns
+ * NOT_FOUND for the others, and is not asked about erased people. */
+typedef enum status counted_pick(void *context, const struct counted_entry *entry);
+enum status counted_lists_remove(struct node *node, const struct tally *tally,
+                                 counted_pick *pick, void *context,
+                                 bool *out_changed) MUST_CHECK;
 /* Check whether a chapter signed expired members, but shows HQ no end dates. */
 bool counted_lists_lacks_dates(struct counted_list list, const struct tally_record *record);
 

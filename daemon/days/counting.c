@@ -448,17 +448,25 @@ bool counting_add_classes(struct classes *classes, const struct classes *declare
     return fit;
 }
 
+enum status counting_init(struct node *node, uint32_t feed, const struct day_terms *terms,
+                          struct counting *out)
+{
+    struct classes declared = { .count = 0 };
+    const enum status status = classes_get(node, &declared);
+
+    /* An election keeps its classes without a vote, even those that HQ has dropped. */
+    *out = (struct counting){ .feed = feed, .date = terms->date, .classes = terms->no_vote };
+    (void)counting_add_classes(&out->classes, &declared); /* HQ has checked that they fit */
+    return status;
+}
+
 static enum status add_up(struct node *node, uint32_t feed, const struct day_terms *terms,
                           int32_t homes_on, struct sums sums)
 {
-    /* An election keeps its classes without a vote, even those that HQ has dropped. */
-    struct counting counting = {
-        .feed = feed, .date = terms->date, .classes = terms->no_vote, .homes_on = homes_on
-    };
-    struct classes declared = { .count = 0 };
-    enum status status = classes_get(node, &declared);
+    struct counting counting;
+    enum status status = counting_init(node, feed, terms, &counting);
 
-    (void)counting_add_classes(&counting.classes, &declared); /* HQ has checked that they fit */
+    counting.homes_on = homes_on;
     *sums.all = (struct breakdown){ .count = 0 };
     if (status == OK)
         status = counting_walk(node, &counting, add_member, &sums);

@@ -57,6 +57,10 @@ struct counted_member {
 
 typedef enum status counting_visit(void *context, const struct counted_member *member);
 
+/* Prepare to count by the classes that this node knows, and those that have no vote under the
+ * terms. */
+enum status counting_init(struct node *node, uint32_t feed, const struct day_terms *terms,
+                          struct counting *out) MUST_CHECK;
 enum status counting_walk(struct node *node, const struct counting *counting,
                           counting_visit *visit, void *context) MUST_CHECK;
 /* Check whether this node keeps its members' end dates out of its feed. */
@@ -72,8 +76,7 @@ void counting_add(struct breakdown *breakdown, const struct counted_member *memb
 /* Add the declared classes to those that have no vote on a date.  Return false if they are more
  * than a breakdown can hold. */
 bool counting_add_classes(struct classes *classes, const struct classes *declared);
-/* Count by the classes that this node knows, and those that have no vote under the terms.
- * After a failure, `out->known` is false. */
+/* Count a feed by class.  After a failure, `out->known` is false. */
 enum status counting_by_class(struct node *node, uint32_t feed, const struct day_terms *terms,
                               struct breakdown *out) MUST_CHECK;
 /* Add the number of members past their grace period to a tally that has its breakdown. */

@@ -8,6 +8,7 @@
 #include "daemon/days/counted_lists.h"
 #include "daemon/days/counting.h"
 #include "daemon/days/ledger.h"
+#include "daemon/days/participants.h"
 #include "daemon/days/publish.h"
 #include "daemon/days/rolls.h"
 #include "daemon/days/shares.h"
@@ -19,7 +20,6 @@
 #include "daemon/records/day_start.h"
 #include "daemon/records/restored.h"
 #include "daemon/records/today.h"
-#include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
@@ -306,40 +306,6 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
                           mp_writer_bytes(writer));
 }
 
-static bool is_listed(const struct roster_entry *entry, bool groups)
-{
-    return entry->state != CHAPTER_REVOKED && entry->is_group == groups;
-}
-
-/* List the chapters or the interest groups.  Writes nothing if there are none. */
-static void write_codes(const struct node *node, bool groups, struct mp_writer *writer)
-{
-    size_t count = 0;
-
-    for (size_t i = 0; i < node->roster->count; i++)
-        count += is_listed(&node->roster->list[i]->entry, groups);
-    if (count != 0)
-        mp_write_array(writer, count);
-    for (size_t i = 0; i < node->roster->count; i++)
-        if (is_listed(&node->roster->list[i]->entry, groups))
-            mp_write_text(writer, node->roster->list[i]->entry.code);
-}
-
-/* R23.4, R23.23: name the participants and the interest groups in HQ's own tally. */
-static enum status add_codes(struct node *node, struct tally_record *record)
-{
-    struct mp_writer *writer = turn_writer(node);
-
-    write_codes(node, false, writer);
-    const size_t chapters_size = writer->size;
-    write_codes(node, true, writer);
-    if (writer->status != OK)
-        return writer->status;
-    record->chapters = slice_of(writer->data, chapters_size);
-    record->groups = slice_of(writer->data + chapters_size, writer->size - chapters_size);
-    return OK;
-}
-
 enum status draft_sign(struct node *node, int32_t date)
 {
     const char *code = node->self->code;
@@ -368,7 +334,7 @@ enum status draft_sign(struct node *node, int32_t date)
         (status = add_roll(node, &record)) != OK)
         return status;
     if (node->self->is_hq) {
-        if ((status = add_codes(node, &record)) != OK)
+        if ((status = participants_add(node, &record)) != OK)
             return status;
         record.tally.at = clock_wall_s();
     }

@@ -165,6 +165,27 @@ static void read_groups(struct slice groups, struct ledger_day *out)
         out->group_count = 0;
 }
 
+/* R23.39 */
+static void read_mergers(struct slice mergers, struct day *day)
+{
+    char code[CODE_SIZE];
+    char into[CODE_SIZE];
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, mergers);
+    for (size_t left = mp_read_array(&reader, ORIGINS_MAX); left > 0; left--) {
+        mp_read_array_exact(&reader, 2);
+        envelope_read_code(&reader, code);
+        envelope_read_code(&reader, into);
+        const size_t index = ledger_index_of(day, code);
+
+        if (reader.status != OK || index == day->result.count)
+            continue;
+        memcpy(day->tallies[index].into, into, CODE_SIZE);
+        day->tallies[index].without = true;
+    }
+}
+
 /* R23.33: a restored HQ may open a date again.  The chapters may each have received another
  * opening first, but they agree on the one in HQ's feed. */
 static struct shares_id open_shares(struct node *node, int32_t date, struct shares_id first)
@@ -205,6 +226,7 @@ enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *o
         out->day.result.shares = open_shares(node, date, opening.record.shares);
     }
     read_groups(opening.record.groups, out);
+    read_mergers(opening.record.mergers, &out->day);
     return OK;
 }
 

@@ -4,6 +4,7 @@
 #include "daemon/core/feed.h"
 #include "daemon/days/collect.h"
 #include "daemon/days/ledger.h"
+#include "daemon/days/mergers.h"
 #include "daemon/days/publish.h"
 #include "daemon/days/shares.h"
 #include "daemon/own/batch.h"
@@ -126,6 +127,8 @@ enum status result_close(struct node *node, struct day *day)
 
     if (status == TOO_LARGE)
         return status;
+    for (size_t i = 0; i < result->count && status == OK; i++)
+        status = mergers_follow(node, day, i);
     crypto_hash_sha256_init(&list);
     for (size_t i = 0; i < result->count && status == OK; i++)
         status = take_tally(node, day, i, &list);

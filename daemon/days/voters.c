@@ -72,8 +72,7 @@ static bool read_person_id(const struct change *record, uint8_t out[ID_SIZE])
  * merged or linked since. */
 static enum status add_voter(struct node *node, uint32_t feed,
                              const struct counted_entry *entry, size_t home,
-                             struct voters_chapter *chapter,
-                             struct voters *out)
+                             struct voters_chapter *chapter, struct voters *out)
 {
     union {
         size_t index;
@@ -180,6 +179,8 @@ static size_t home_of(struct node *node, const struct day *day, size_t index,
         memcpy(code, list.homes[at].home, CODE_SIZE - 1);
     else if (strcmp(day->tallies[index].code, "hq") == 0)
         read_present_home(node, &list.entries[at], code);
+    else
+        memcpy(code, day_home_of(day, index), CODE_SIZE);
     const size_t home = ledger_index_of(day, code);
 
     return home < day->result.count ? home : index;
@@ -220,8 +221,7 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
             chapter->uncertain += (list.entries[at].flags & ENTRY_UNCERTAIN) != 0;
             if ((list.entries[at].flags & ENTRY_VOTES) &&
                 (status = add_voter(node, feed, &list.entries[at],
-                                    home_of(node, day, i, list, at), chapter, out)) !=
-                    OK)
+                                    home_of(node, day, i, list, at), chapter, out)) != OK)
                 return status;
         }
     }

@@ -128,8 +128,8 @@ static enum status settle(struct node *node, const struct receivers *receivers,
     bool is_over = false;
     enum status status = whereabouts_is_erased(node, here->member, &is_over);
 
-    if (status != OK || is_over ||
-        (status = whereabouts_has_moved(node, here, &is_over)) != OK || is_over)
+    if (status != OK || is_over || (status = trail_has_moved(node, here, &is_over)) != OK ||
+        is_over)
         return status;
     status = NOT_FOUND;
     if (offer != NULL) {
@@ -236,7 +236,7 @@ enum status handover_follow_own(struct node *node, const struct transfer *transf
 
     *out_holds = false;
     if ((status = trail_is_member(node, &here, &is_member)) != OK || !is_member ||
-        (status = whereabouts_has_moved(node, &here, &moved)) != OK || moved)
+        (status = trail_has_moved(node, &here, &moved)) != OK || moved)
         return status;
     if ((status = whereabouts_check(node, &there)) == OK)
         return whereabouts_note_move(node, &here, &there);
@@ -260,9 +260,9 @@ enum status handover_give_up(struct node *node, const struct transfer *transfer)
     bool is_over = false;
     enum status status = whereabouts_is_erased(node, transfer->member, &is_over);
 
-    if (status != OK || is_over ||
-        (status = whereabouts_has_moved(node, &here, &is_over)) != OK || is_over ||
-        transfer->state != TRANSFER_RELEASED || whereabouts_check(node, &there) != NOT_FOUND ||
+    if (status != OK || is_over || (status = trail_has_moved(node, &here, &is_over)) != OK ||
+        is_over || transfer->state != TRANSFER_RELEASED ||
+        whereabouts_check(node, &there) != NOT_FOUND ||
         trail_follow(node, RECORD_DEPARTURE, &at_hq, &other) != NOT_FOUND)
         return status;
     return trail_give_up(node, transfer->member, &there);
@@ -283,7 +283,7 @@ static enum status take_in(struct node *node, struct handover *handover,
 
     if (status != OK)
         return status == REFUSED ? OK : status;
-    if (day_start_holds(node) || lapse_holds(node))
+    if (day_start_holds(node) || day_start_awaits_opening(node) || lapse_holds(node))
         return AGAIN;
     const bool merges =
         handover->merges && addresses_find(node, BY_PERSON, op.fields, companions, same) == OK;

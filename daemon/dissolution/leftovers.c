@@ -25,7 +25,7 @@ static enum status member_goes(struct node *node, const struct roster_entry *cha
     *out_goes = chapter->into[0] == '\0' ||
                 (whereabouts_stays_at_hq(chapter->code, chapter->into, member) &&
                  handover_find(node, &here, &(struct transfer){ .seq = 0 }) == NOT_FOUND);
-    return *out_goes ? OK : whereabouts_has_moved(node, &here, out_goes);
+    return *out_goes ? OK : trail_has_moved(node, &here, out_goes);
 }
 
 static enum status is_erased_name(struct node *node, struct slice name, bool *out_erased)

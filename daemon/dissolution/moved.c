@@ -26,7 +26,7 @@ bool moved_has(struct node *node, const struct node_feed *feed, const uint8_t me
     if (!is_passed_on(node, feed))
         return false;
     here = trail_at(feed->stored.origin, member);
-    return whereabouts_has_moved(node, &here, &moved) == OK && moved;
+    return trail_has_moved(node, &here, &moved) == OK && moved;
 }
 
 enum status moved_walk(struct node *node, uint32_t feed, joined_visit *visit, void *context)

@@ -4,6 +4,7 @@
 #include "daemon/dissolution/whereabouts.h"
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/feed_end.h"
 #include "daemon/trust/roster.h"
@@ -160,32 +161,20 @@ enum status whereabouts_search(struct node *node, const struct receivers *receiv
     return status;
 }
 
-enum status whereabouts_has_moved(struct node *node, const struct trail_stop *here,
-                                  bool *out_moved)
-{
-    const struct trail_stop at_hq = trail_at("hq", here->member);
-    struct trail_stop other;
-    enum status status = trail_follow(node, RECORD_ARRIVAL, &at_hq, &other);
-
-    *out_moved = status == OK;
-    /* The member kept their id in an earlier move, which may have led to this chapter. */
-    if (status == OK && strcmp(other.chapter, here->chapter) != 0 &&
-        (status = trail_follow(node, RECORD_DEPARTURE, &at_hq, &other)) == OK)
-        *out_moved = strcmp(other.chapter, here->chapter) != 0;
-    return status == NOT_FOUND ? OK : status;
-}
-
 /* The arrival comes last, because it lets the member be purged. */
 enum status whereabouts_note_move(struct node *node, const struct trail_stop *here,
                                   const struct trail_stop *there)
 {
     bool moved = false;
+
+    if (day_start_awaits_opening(node))
+        return AGAIN;
     enum status status = there == NULL || strcmp(there->chapter, "hq") == 0
                              ? OK
                              : trail_put(node, RECORD_DEPARTURE, here->member, there);
 
     if (status != OK || (status = trail_put(node, RECORD_ARRIVAL, here->member, here)) != OK ||
-        (status = whereabouts_has_moved(node, here, &moved)) != OK)
+        (status = trail_has_moved(node, here, &moved)) != OK)
         return status;
     return moved ? OK : TOO_LARGE;
 }

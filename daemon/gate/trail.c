@@ -138,6 +138,35 @@ enum status trail_follow(struct node *node, enum record_type type,
     return status == OK && !read_other(&record, stop->member, out_other) ? NOT_FOUND : status;
 }
 
+enum status trail_arrival_seq(struct node *node, const struct trail_stop *stop,
+                              uint64_t *out_seq)
+{
+    uint8_t id[ID_SIZE];
+    struct change record;
+
+    erased_record_id(RECORD_ARRIVAL, stop->member, id);
+    const enum status status =
+        typed_records_read(node, feeds_find(node, stop->chapter), RECORD_ARRIVAL, id, &record);
+
+    if (status == OK)
+        *out_seq = record.seq;
+    return status;
+}
+
+enum status trail_has_moved(struct node *node, const struct trail_stop *here, bool *out_moved)
+{
+    const struct trail_stop at_hq = trail_at("hq", here->member);
+    struct trail_stop other;
+    enum status status = trail_follow(node, RECORD_ARRIVAL, &at_hq, &other);
+
+    *out_moved = status == OK;
+    /* The member kept their id in an earlier move, which may have led to this chapter. */
+    if (status == OK && strcmp(other.chapter, here->chapter) != 0 &&
+        (status = trail_follow(node, RECORD_DEPARTURE, &at_hq, &other)) == OK)
+        *out_moved = strcmp(other.chapter, here->chapter) != 0;
+    return status == NOT_FOUND ? OK : status;
+}
+
 bool trail_read_departure(const struct change *record, uint8_t out_member[ID_SIZE],
                           struct trail_stop *out_later)
 {

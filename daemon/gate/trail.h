@@ -40,6 +40,12 @@ enum status trail_give_up(struct node *node, const uint8_t member[ID_SIZE],
 enum status trail_follow(struct node *node, enum record_type type,
                          const struct trail_stop *stop,
                          struct trail_stop *out_other) MUST_CHECK;
+/* Get the sequence number of a membership's arrival.  Returns NOT_FOUND if it has none. */
+enum status trail_arrival_seq(struct node *node, const struct trail_stop *stop,
+                              uint64_t *out_seq) MUST_CHECK;
+/* Check whether HQ has recorded that a revoked chapter's member has a new chapter (R25.11). */
+enum status trail_has_moved(struct node *node, const struct trail_stop *here,
+                            bool *out_moved) MUST_CHECK;
 /* Read a departure.  Returns false if its member has been erased. */
 bool trail_read_departure(const struct change *record, uint8_t out_member[ID_SIZE],
                           struct trail_stop *out_later);

@@ -291,12 +291,17 @@ bool day_start_vouches(struct node *node)
 }
 
 /* R23.5 */
-bool day_start_is_due(struct node *node)
+bool day_start_awaits_opening(struct node *node)
 {
     const int32_t coming = node->self->is_hq ? day_start_coming(node) : 0;
 
-    return coming != 0 && coming <= today_by_clock() &&
-           (coming <= node->day_start->confirmed || today_trusted(node) != 0);
+    return coming != 0 && coming <= today_by_clock();
+}
+
+bool day_start_is_due(struct node *node)
+{
+    return day_start_awaits_opening(node) &&
+           (day_start_coming(node) <= node->day_start->confirmed || today_trusted(node) != 0);
 }
 
 void day_start_confirm(struct node *node, int32_t date)

@@ -74,6 +74,8 @@ const char *day_start_draft_name(int32_t date, char out[META_NAME_SIZE]);
 /* HQ: Check whether it vouches for its clock, so that its heartbeats mean that no count date is
  * due. */
 bool day_start_vouches(struct node *node);
+/* HQ: Check whether its clock has reached a count date that it has not opened yet. */
+bool day_start_awaits_opening(struct node *node);
 /* HQ: Check whether a count date has begun that it may open now. */
 bool day_start_is_due(struct node *node);
 /* HQ: Record the operator's confirmation that the date has begun. */

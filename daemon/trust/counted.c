@@ -25,6 +25,23 @@ enum counted_as counted_as(const struct node *node, uint32_t feed)
     return entry->is_group ? COUNTED_AS_GROUP : COUNTED_IN_TOTAL;
 }
 
+uint32_t counted_receiver(const struct node *node, uint32_t feed)
+{
+    const struct roster_entry *entry = entry_of(node, feed);
+
+    if (entry->state != CHAPTER_REVOKED || entry->into[0] == '\0' || entry->is_group)
+        return NO_PEER;
+    /* The receiver may have been merged in turn. */
+    for (size_t steps = 0; steps < node->roster->count; steps++) {
+        if ((feed = feeds_find(node, entry->into)) == NO_PEER)
+            break;
+        if (counted_as(node, feed) == COUNTED_IN_TOTAL)
+            return feed;
+        entry = entry_of(node, feed);
+    }
+    return feeds_find(node, "hq");
+}
+
 const char *counted_as_name(enum counted_as as)
 {
     static const char *const names[] = { [COUNTED_AS_GROUP] = "group",

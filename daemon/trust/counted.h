@@ -13,6 +13,9 @@ struct node;
 enum counted_as { COUNTED_IN_TOTAL, COUNTED_AS_GROUP, COUNTED_AS_REVOKED };
 
 enum counted_as counted_as(const struct node *node, uint32_t feed);
+/* Return the feed that is billed for the members of a dissolved chapter until they have moved.
+ * That is HQ's own if the receiver has gone too.  Return NO_PEER if the members go nowhere. */
+uint32_t counted_receiver(const struct node *node, uint32_t feed);
 /* Return "group" or "revoked", or NULL for COUNTED_IN_TOTAL. */
 const char *counted_as_name(enum counted_as as);
 /* Return the name of the feed's region, or NULL if it has none. */

@@ -109,6 +109,7 @@ static const char *check_tally(const struct parts *parts, size_t index, struct c
         out->by_hq[index] |= memcmp(tally->key, parts->keys[i], KEY_SIZE) == 0;
     if (out->by_hq[index])
         return NULL;
+    memset(out->tallies[index].into, 0, CODE_SIZE); /* a chapter cannot pass its bill on */
     for (size_t i = 0; i < index; i++)
         if (memcmp(tally->key, out->tallies[i].key, KEY_SIZE) == 0)
             return "the same key signed the member counts of two chapters";

@@ -65,8 +65,21 @@ struct day {
         char code[CODE_SIZE];
         uint8_t mark[DAY_MARK_SIZE]; /* the first bytes of the hash of the chapter's tally */
         bool without; /* not encoded: HQ is about to use its own count instead (R23.15) */
+        char into
+            [CODE_SIZE]; /* not encoded: the receiver, if the chapter was dissolved (R23.39) */
     } tallies[ORIGINS_MAX];
 };
+
+static inline bool day_is_merger(const struct day *day, size_t index)
+{
+    return day->tallies[index].into[0] != '\0';
+}
+
+/* Return the code of the chapter that is the home of a participant's unlinked members. */
+static inline const char *day_home_of(const struct day *day, size_t index)
+{
+    return day_is_merger(day, index) ? day->tallies[index].into : day->tallies[index].code;
+}
 
 /* Add the present rates to the former ones.  If the list is full, drop its second entry, so
  * that the original rates and the latest ones remain. */

@@ -48,8 +48,10 @@ static size_t tally_sign(const struct tally *tally, const struct sign_key *key,
                          uint8_t out[ENVELOPE_SIZE_MAX])
 {
     uint8_t body[ENVELOPE_SIZE_MAX];
+    char into[HASH_SIZE] = "";
     struct mp_writer writer;
 
+    memcpy(into, tally->into, CODE_SIZE);
     mp_writer_init(&writer, body, sizeof body);
     mp_write_array(&writer, 13);
     mp_write_bin(&writer, tally->federation, HASH_SIZE);
@@ -58,7 +60,7 @@ static size_t tally_sign(const struct tally *tally, const struct sign_key *key,
     mp_write_uint(&writer, tally->at);
     mp_write_uint(&writer, tally->epoch);
     mp_write_uint(&writer, tally->seq);
-    mp_write_bin(&writer, tally->head, HASH_SIZE);
+    mp_write_bin(&writer, tally->epoch != 0 ? (const void *)tally->head : into, HASH_SIZE);
     mp_write_bin(&writer, tally->key, KEY_SIZE);
     for (int kind = 0; kind < KINDS; kind++)
         mp_write_uint(&writer, tally->active[kind]);
@@ -88,6 +90,10 @@ enum status tally_read(struct slice envelope, struct tally *out)
     out->epoch = mp_read_uint(&reader, EPOCH_MAX);
     out->seq = mp_read_uint(&reader, SEQ_MAX);
     mp_read_bin_exact(&reader, out->head, HASH_SIZE);
+    const struct slice into = slice_of(out->head, strnlen((const char *)out->head, HASH_SIZE));
+
+    if (out->epoch == 0 && code_valid(into))
+        memcpy(out->into, into.data, into.size);
     mp_read_bin_exact(&reader, out->key, KEY_SIZE);
     for (int kind = 0; kind < KINDS; kind++)
         out->active[kind] = (uint32_t)mp_read_uint(&reader, UINT32_MAX);
@@ -247,6 +253,10 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
     }
     if (record->stale_list)
         mp_write_key_uint(writer, "list_read", record->list_read_s);
+    if (record->mergers.size != 0) {
+        mp_write_text(writer, "mergers");
+        mp_write_raw(writer, record->mergers);
+    }
     if (record->has_past_grace)
         mp_write_key_uint(writer, "past_grace", record->past_grace);
     if (record->private_dates)
@@ -282,6 +292,7 @@ enum status tally_record_read(struct slice value, struct tally_record *out)
     out->envelope = binary_of(value, "tally");
     out->chapters = mp_map_get(value, "chapters");
     out->groups = mp_map_get(value, "groups");
+    out->mergers = mp_map_get(value, "mergers");
     (void)mp_map_get_uint(value, "waiting", &out->waiting);
     (void)mp_map_get_uint(value, "in_review", &out->in_review);
     if (tally_read(out->envelope, &out->tally) != OK)

@@ -33,8 +33,9 @@ struct tally {
     char code[CODE_SIZE];
     int32_t date;
     uint64_t at; /* when the figures were taken, in seconds since 1970; 0 if clocks differed */
-    uint64_t epoch, seq; /* the head that was counted */
+    uint64_t epoch, seq; /* the head that was counted; epoch is 0 if HQ left members out */
     uint8_t head[HASH_SIZE];
+    char into[CODE_SIZE]; /* who is billed for the members of a dissolved chapter, or "" */
     uint8_t key[KEY_SIZE];
     uint32_t active[KINDS];
     uint8_t detail[HASH_SIZE];
@@ -69,7 +70,8 @@ struct tally_record {
     struct slice breakdown; /* the envelope of `claimed` */
     /* in HQ's own tally, [code, ...] of the chapters taking part; else empty */
     struct slice chapters;
-    struct slice groups; /* likewise, the interest groups (R23.23) */
+    struct slice groups;  /* likewise, the interest groups (R23.23) */
+    struct slice mergers; /* likewise, [[code, into], ...] (R23.39) */
 };
 
 /* Compute tally.key, tally.active and tally.detail, then sign and encode the record.  If key is

@@ -115,6 +115,10 @@ static void print_sentence(const json_t *summary)
                json_array_size(json_object_get(summary, "signed_by")),
                json_count(summary, "chapters"),
                json_plural(summary, "chapters", "chapter", "chapters"), codes);
+    JSON_FOR_EACH (row, json_object_get(summary, "rows"))
+        if (json_object_get(row, "into") != NULL)
+            print_line("%s was merging into %s. HQ counted the members who were on their way.",
+                       json_text(row, "chapter"), json_text(row, "into"));
 }
 
 static enum exit_code print_details(const struct options *options, const json_t *summary)

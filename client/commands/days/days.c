@@ -93,7 +93,10 @@ static void add_chapter(struct table *table, const json_t *chapter)
     table_row_of(table, chapter);
     (void)snprintf(changed, sizeof changed, "%lld changed since",
                    json_count(chapter, "changed_since"));
-    if (json_is_boolean(compared)) {
+    if (json_object_get(chapter, "into") != NULL) {
+        (void)snprintf(changed, sizeof changed, "merging into %s", json_text(chapter, "into"));
+        table_cell(table, "comparison", changed);
+    } else if (json_is_boolean(compared)) {
         table_cell(table, "comparison", json_is_true(compared) ? "the same" : "DIFFERENT");
         table_color(table, "comparison", json_is_true(compared) ? CELL_GOOD : CELL_BAD);
     } else if (strcmp(json_text(chapter, "counted_by"), "hq") == 0) {
@@ -122,6 +125,11 @@ static void print_heading(const struct options *options, const json_t *day)
         print_line("if this date gets dues, they will be only for paid-up members");
     if (json_text(day, "opened")[0] != '\0')
         day_print_members(day, "");
+    JSON_FOR_EACH (merger, json_object_get(day, "mergers"))
+        print_line("%s was merging into %s. HQ counts the members who were on their way, as "
+                   "members of %s.",
+                   json_text(merger, "chapter"), json_text(merger, "into"),
+                   json_text(merger, "into"));
     day_note_closed_twice(options, day);
 }
 

@@ -126,6 +126,10 @@ static enum exit_code print_statement(const struct options *options, const json_
                    json_text(dues, "date"),
                    strcmp(json_text(row, "counted_by"), "hq") == 0 ? "counted by HQ"
                                                                    : "signed by the chapter");
+        if (json_count(row, "incoming") != 0)
+            print_line("and for the members of a dissolved chapter who were on their way to it "
+                       "(%lld), as counted by HQ",
+                       json_count(row, "incoming"));
         fputc('\n', stdout);
     }
     return print_items(options, json_object_get(row, "items"), dues);

@@ -72,7 +72,9 @@ void day_write_members(struct mp_writer *writer, const uint64_t members[KINDS])
 
 bool day_expired_is_unknown(const struct tally_record *record, enum ledger_slot slot)
 {
-    return ledger_is_hqs(slot) && record->waiting == 0 && kinds_sum(record->tally.active) != 0;
+    /* A member moves with only the end date that HQ holds. */
+    return ledger_is_hqs(slot) && record->tally.into[0] == '\0' && record->waiting == 0 &&
+           kinds_sum(record->tally.active) != 0;
 }
 
 void day_write_lapses_unknown(struct mp_writer *writer, const struct day *day,

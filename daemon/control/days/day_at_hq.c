@@ -109,6 +109,14 @@ static const char *alternative(const struct node *node, const bool missing[ORIGI
     return text;
 }
 
+static bool is_receiver(const struct day *day, const char *code)
+{
+    for (size_t i = 0; i < day->result.count; i++)
+        if (strcmp(day->tallies[i].into, code) == 0)
+            return true;
+    return false;
+}
+
 /* R23.15: the operator must name every chapter that has no valid tally, and must not name one
  * whose tally matches HQ's rows in all that the terms depend on. */
 static enum status check_without(struct request *request, const struct day *day)
@@ -129,9 +137,17 @@ static enum status check_without(struct request *request, const struct day *day)
         struct breakdown hqs;
         enum ledger_slot slot;
 
-        missing[i] =
-            ledger_get_signed(request->node, day->result.terms.date, code, &entry) != OK;
-        if (!missing[i] && day->tallies[i].without &&
+        const bool has_signed =
+            ledger_get_signed(request->node, day->result.terms.date, code, &entry) == OK;
+
+        missing[i] = !has_signed && !day_is_merger(day, i);
+        if (has_signed && day->tallies[i].without && is_receiver(day, code))
+            return request_refuse(
+                request, REFUSAL("has-signed", .chapter = code), REFUSED, remedy,
+                "%s cannot be left out, because its signed figures show which "
+                "members of a merger it had accepted",
+                code);
+        if (has_signed && day->tallies[i].without &&
             !day_classes_differ(request->node, &day->result.terms, &entry.record, &hqs) &&
             (entry.comparison.verdict != VERDICT_NOT_HELD ||
              ledger_get(request->node, day->result.terms.date, code, LEDGER_HQ_DRAFT, &entry) !=

@@ -15,6 +15,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/days/payment.h"
 #include "daemon/days/shares.h"
+#include "daemon/days/stand_in.h"
 #include "daemon/records/calendar.h"
 #include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
@@ -42,6 +43,7 @@ struct statement {
     bool has_share;               /* it has replaced the linked members in `breakdown` */
     uint64_t expired;             /* among the counted members */
     bool expired_unknown;
+    uint64_t incoming; /* the members in `breakdown` who are on their way in a merger */
     struct bill bill;
     struct bill expiring; /* for the expired members alone, if they were billed */
 };
@@ -87,6 +89,8 @@ static void write_statement(struct mp_writer *writer, const struct node *node, i
     }
     if (statement->has_share)
         mp_write_key_uint(writer, "home_labels", statement->home_labels);
+    if (statement->incoming != 0)
+        mp_write_key_uint(writer, "incoming", statement->incoming);
     mp_write_key_uint(writer, "individuals", bill->billed[KIND_INDIVIDUAL - 1]);
     write_items(writer, bill);
     mp_write_key_uint(writer, "lapses_waiting",
@@ -134,7 +138,15 @@ static void write_groups(struct mp_writer *writer, const struct ledger_day *held
 static enum status refuse_unbilled(struct request *request, const struct ledger_day *held)
 {
     const char *code = ARGUMENT(request, chapter)->code;
+    const size_t index = ledger_index_of(&held->day, code);
 
+    if (index < held->day.result.count && day_is_merger(&held->day, index))
+        return request_refuse(
+            request, REFUSAL("no-dues"), NOT_FOUND,
+            "run the command without a chapter to see all dues",
+            "%s was dissolved before that count date. Its members are counted "
+            "as members of %s.",
+            code, held->day.tallies[index].into);
     return request_refuse(
         request, REFUSAL("no-dues"), NOT_FOUND,
         "run the command without a chapter to see all dues",
@@ -144,11 +156,13 @@ static enum status refuse_unbilled(struct request *request, const struct ledger_
 
 _Static_assert(DAY_DUES_MAX <= INT64_MAX / ORIGINS_MAX, "the total cannot overflow");
 
-static bool is_billed(const struct request *request, const char *code)
+static bool is_billed(const struct request *request, const struct day *day, size_t index)
 {
     const struct argument *chapter = ARGUMENT(request, chapter);
+    const char *code = day->tallies[index].code;
 
-    return bill_applies_to(code) && (!chapter->given || strcmp(chapter->code, code) == 0);
+    return bill_applies_to(code) && !day_is_merger(day, index) &&
+           (!chapter->given || strcmp(chapter->code, code) == 0);
 }
 
 /* Fill in the chapters that would take part if the date were opened today. */
@@ -158,10 +172,16 @@ static void assume_chapters(const struct node *node, struct day *day)
     const size_t count = feeds_order(node, order);
 
     day->result.count = 0;
-    for (size_t i = 0; i < count; i++)
-        if (counted_as(node, order[i]) == COUNTED_IN_TOTAL)
-            (void)snprintf(day->tallies[day->result.count++].code, CODE_SIZE, "%s",
-                           node->feeds->list[order[i]]->replica.feed.origin);
+    for (size_t i = 0; i < count; i++) {
+        const uint32_t receiver = counted_receiver(node, order[i]);
+
+        if (receiver != NO_PEER)
+            memcpy(day->tallies[day->result.count].into,
+                   node->feeds->list[receiver]->stored.origin, CODE_SIZE);
+        if (receiver != NO_PEER || counted_as(node, order[i]) == COUNTED_IN_TOTAL)
+            memcpy(day->tallies[day->result.count++].code,
+                   node->feeds->list[order[i]]->stored.origin, CODE_SIZE);
+    }
 }
 
 /* Use the tally that applies.  Until the date is closed, today's
@@ -223,6 +243,47 @@ static bool add_share(struct slice shares, bool paid_up, struct statement *state
     if (statement->has_share && strcmp(statement->counted_by, "today") != 0)
         statement->expired = breakdown_expired(breakdown);
     return true;
+}
+
+/* Get the figures of a dissolved chapter.  Before HQ has published them, count its present
+ * members. */
+static enum status get_incoming(struct node *node, const struct day *day, size_t index,
+                                struct breakdown *out)
+{
+    const uint32_t feed = feeds_find(node, day->tallies[index].code);
+    struct ledger_entry entry;
+    enum ledger_slot slot;
+    enum status status = ledger_get_counting(node, day, index, &entry, &slot);
+
+    if (status == OK)
+        (void)tally_breakdown(&entry.record, out);
+    if (status != NOT_FOUND || day->closed || feed == NO_PEER)
+        return status;
+    status =
+        stand_in_count(node, &day->result.terms, feed, day->tallies[index].into, &entry.record);
+    *out = entry.record.claimed;
+    return status;
+}
+
+/* R23.39: a chapter pays for the members who are on their way to it. */
+static enum status add_incoming(struct request *request, const struct day *day,
+                                struct statement *statement)
+{
+    struct breakdown incoming;
+
+    for (size_t i = 0; i < day->result.count; i++) {
+        if (strcmp(day->tallies[i].into, statement->code) != 0)
+            continue;
+        enum status status = get_incoming(request->node, day, i, &incoming);
+
+        if (status == OK && !breakdown_add(&statement->breakdown, &incoming))
+            status = NOT_FOUND;
+        if (status != OK)
+            return day_lacks(request, status, day->tallies[i].code);
+        statement->incoming += breakdown_sum(&incoming, HQ_LINK_NONE, NULL).active;
+        statement->expired += breakdown_expired(&incoming);
+    }
+    return OK;
 }
 
 static bool compute(const struct day_terms *terms, struct statement *statement)
@@ -287,12 +348,14 @@ static enum status answer(struct request *request, enum day_stage stage,
         assume_chapters(request->node, &held.day);
     listing_init(&rows);
     for (size_t i = 0; i < day->result.count; i++) {
-        if (!is_billed(request, day->tallies[i].code))
+        if (!is_billed(request, day, i))
             continue;
         if ((status = get_figures(request->node, &held, i, &statement)) != OK)
             return day_lacks(request, status, day->tallies[i].code);
         if (!add_share(shares, terms->paid_up, &statement))
             return day_lacks(request, NOT_FOUND, "hq");
+        if ((status = add_incoming(request, day, &statement)) != OK)
+            return status;
         if (!compute(terms, &statement))
             return request_refuse(request, REFUSAL("amount-too-large"), REFUSED,
                                   day->closed ? "ask HQ to declare another count date"
@@ -324,8 +387,7 @@ static enum status answer(struct request *request, enum day_stage stage,
     listing_write(writer, "rows", &rows);
     write_amount(writer, "total", total.amount);
     for (size_t i = 0; i < day->result.count; i++)
-        classes.without[i] &=
-            terms_bill_by_breakdown(terms) && is_billed(request, day->tallies[i].code);
+        classes.without[i] &= terms_bill_by_breakdown(terms) && is_billed(request, day, i);
     day_classes_write_without(writer, &held.day, &classes);
     mp_map_end(writer, map);
     return OK;

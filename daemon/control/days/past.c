@@ -90,8 +90,9 @@ static enum status visit_day(struct node *node, const struct day *day,
                              const struct past_walk *walk, struct past *out)
 {
     for (size_t i = 0; i < day->result.count; i++) {
-        const bool is_chapter = strcmp(day->tallies[i].code, "hq") != 0;
-        const uint32_t feed = feeds_find(node, day->tallies[i].code);
+        const bool is_chapter =
+            strcmp(day->tallies[i].code, "hq") != 0 && !day_is_merger(day, i);
+        const uint32_t feed = feeds_find(node, day_home_of(day, i));
         struct ledger_entry entry;
         enum ledger_slot slot;
         enum status status = ledger_get_counting(node, day, i, &entry, &slot);

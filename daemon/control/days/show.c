@@ -37,6 +37,7 @@
 
 struct line {
     const char *code;
+    const char *home; /* another code if the chapter is merging into that one */
     bool held; /* entry is the tally in effect; otherwise it is the chapter's own, if any */
     enum ledger_slot slot;
     struct ledger_entry entry;
@@ -56,6 +57,7 @@ static enum status read_line(struct node *node, const struct day *day, size_t in
 
     memset(out, 0, sizeof *out);
     out->code = day->tallies[index].code;
+    out->home = day_home_of(day, index);
     out->has_second = ledger_get(node, date, out->code, LEDGER_SECOND, &entry) == OK;
     out->has_own = ledger_get(node, date, out->code, LEDGER_FIRST, &out->entry) == OK;
     out->own = out->entry.comparison;
@@ -79,6 +81,11 @@ static bool is_signed(const struct line *line)
     return line->held && !ledger_is_hqs(line->slot);
 }
 
+static bool is_merger(const struct line *line)
+{
+    return strcmp(line->home, line->code) != 0;
+}
+
 /* Return why the chapter's own tally is not in effect, or NULL if it is. */
 static const char *problem_of(struct node *node, const struct day *day, const struct line *line)
 {
@@ -91,6 +98,8 @@ static const char *problem_of(struct node *node, const struct day *day, const st
 
     if (is_signed(line))
         return NULL;
+    if (is_merger(line))
+        return day->closed && !line->held ? "not-here" : NULL;
     if (line->has_own && faults[line->own.verdict] != NULL)
         return faults[line->own.verdict];
     if (line->has_own && !day->closed)
@@ -174,6 +183,8 @@ static void write_line(struct request *request, const struct day_terms *terms,
     write_text(writer, "counted_by", by_hq ? "hq" : line->held ? "chapter" : NULL);
     mp_write_key_uint(writer, "countries", countries);
     mp_write_key_uint(writer, "individuals", tally->active[KIND_INDIVIDUAL - 1]);
+    if (is_merger(line))
+        mp_write_key_text(writer, "into", line->home);
     mp_write_key_uint(writer, "lapses_waiting", day_expired(record));
     mp_write_key_uint(writer, "linked", breakdown_linked(&breakdown, NULL));
     day_write_members(writer, line->members);
@@ -182,7 +193,7 @@ static void write_line(struct request *request, const struct day_terms *terms,
     mp_write_key_text(writer, "name", roster_name_of(request->node, line->code));
     mp_write_key_uint(writer, "organizations", tally->active[KIND_ORGANIZATION - 1]);
     write_text(writer, "problem", problem);
-    subtotals_write_region(writer, request->node, line->code);
+    subtotals_write_region(writer, request->node, line->home);
     write_removed(request, line, writer);
     write_text(writer, "roll", roll);
     mp_write_key_bool(writer, "roll_in_doubt",
@@ -199,9 +210,10 @@ static void add_to_region(const struct node *node, const struct line *line,
     static const uint32_t none[KINDS];
     const uint32_t *active = line->held ? line->entry.record.tally.active : none;
 
-    subtotals_add(regions, node, line->code,
+    subtotals_add(regions, node, line->home,
                   (const int64_t[SUBTOTAL_FIGURES_MAX]){
-                      active[KIND_AFFILIATE - 1], strcmp(line->code, "hq") != 0,
+                      active[KIND_AFFILIATE - 1],
+                      strcmp(line->code, "hq") != 0 && !is_merger(line),
                       active[KIND_INDIVIDUAL - 1],
                       (int64_t)(line->members[0] + line->members[1] + line->members[2]),
                       (int64_t)kinds_sum(active), !line->held, active[KIND_ORGANIZATION - 1] });
@@ -306,6 +318,24 @@ static void write_terms(struct mp_writer *writer, const struct ledger_day *held,
     day_terms_write_former(writer, &held->day);
 }
 
+static void write_mergers(struct mp_writer *writer, const struct day *day)
+{
+    CLEANUP(listing_done) struct listing mergers = { 0 };
+
+    listing_init(&mergers);
+    for (size_t i = 0; i < day->result.count; i++) {
+        if (!day_is_merger(day, i))
+            continue;
+        struct mp_writer *merger = listing_add(&mergers);
+
+        mp_write_map(merger, 2);
+        mp_write_key_text(merger, "chapter", day->tallies[i].code);
+        mp_write_key_text(merger, "into", day->tallies[i].into);
+    }
+    if (mergers.count != 0)
+        listing_write(writer, "mergers", &mergers);
+}
+
 /* Write the keys from "individuals" to "rates". */
 static void write_summary(struct mp_writer *writer, const struct ledger_day *held,
                           const struct sum *sum, const struct payment *payment)
@@ -325,6 +355,7 @@ static void write_summary(struct mp_writer *writer, const struct ledger_day *hel
         day_write_members(writer, sum->members);
     mp_write_key_uint(writer, "members_expired", sum->expired);
     mp_write_key_uint(writer, "memberships", sum->active[0] + sum->active[1] + sum->active[2]);
+    write_mergers(writer, &held->day);
     mp_write_text(writer, "missing");
     mp_write_array(writer, sum->missing);
     for (size_t i = 0; i < held->day.result.count; i++)

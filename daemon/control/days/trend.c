@@ -241,18 +241,20 @@ static enum status add_day(struct node *node, struct trend *trend, size_t point,
          i++) {
         const char *code = held.day.tallies[i].code;
         const uint32_t feed = feeds_find(node, code);
+        const uint32_t home = feeds_find(node, day_home_of(&held.day, i));
         struct ledger_entry entry;
         enum ledger_slot slot;
 
-        if (feed == NO_PEER)
+        if (feed == NO_PEER || home == NO_PEER)
             continue;
         if ((status = ledger_get_counting(node, &held.day, i, &entry, &slot)) == OK)
             newest[feed] = (struct newest){ trend->points[point].date, slot };
         trend->points[point].missing += status != OK;
-        if (status == NOT_FOUND && newest[feed].date != 0)
+        /* A dissolved chapter's earlier figures include members who have moved since. */
+        if (status == NOT_FOUND && newest[feed].date != 0 && !day_is_merger(&held.day, i))
             status = ledger_get(node, newest[feed].date, code, newest[feed].slot, &entry);
         if (status == OK)
-            add_figures(trend, point, feed, COUNTED_IN_TOTAL, &entry);
+            add_figures(trend, point, home, COUNTED_IN_TOTAL, &entry);
     }
     if (held.day.closed) {
         line_of(trend, LINE_ALL)[point] = (uint32_t)kinds_sum(held.day.result.active);

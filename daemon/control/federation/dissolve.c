@@ -182,7 +182,7 @@ static void survey(struct node *node, const struct plan *plan, struct preview *p
         memcpy(after, id, ID_SIZE);
         if (!typed_records_get(node, feed, RECORD_MEMBER, id, &member))
             continue;
-        if ((whereabouts_has_moved(node, &here, &moved) == OK && moved) ||
+        if ((trail_has_moved(node, &here, &moved) == OK && moved) ||
             whereabouts_search(node, &receivers, &here, false, &there) == OK) {
             preview->elsewhere++;
             continue;

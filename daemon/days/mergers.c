@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* mergers.c - Compare a dissolved chapter's counted list with another chapter's arrivals. */
+#include "daemon/days/mergers.h"
+#include "daemon/days/counted_lists.h"
+#include "daemon/days/stand_in.h"
+#include "daemon/gate/trail.h"
+#include "daemon/own/id_table.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/turn/feeds.h"
+
+#include <sodium.h>
+
+struct following {
+    struct node *node;
+    const struct tally *other; /* the tally of the chapter that may have the members */
+    struct id_table known; /* the people in that tally -> ENTRY_EXPIRED, in the first byte */
+    struct tally_record *record;
+};
+
+/* Return OK if the other tally includes the arrival. */
+static enum status has_arrived(const struct following *following, struct trail_stop there)
+{
+    uint64_t seq = 0;
+    const enum status status = trail_arrival_seq(following->node, &there, &seq);
+
+    return status == OK && seq > following->other->seq ? NOT_FOUND : status;
+}
+
+/* A person who was in both chapters counts at the receiver, unless they have paid only here. */
+static bool is_known(const struct following *following, const struct counted_entry *entry)
+{
+    for (const struct id_entry *same = NULL;
+         (same = id_table_next(&following->known, entry->person, same)) != NULL;)
+        if (same->id[0] == 0 || (entry->flags & ENTRY_EXPIRED))
+            return true;
+    return false;
+}
+
+/* The list has no countries.  The present record's will do if the count has such a member. */
+static void find_country(const struct following *following, const struct counted_entry *entry,
+                         struct member_facts *facts)
+{
+    const struct figures *figures = &following->record->figures;
+    uint32_t feed = feeds_find(following->node, following->record->tally.code);
+    struct member_facts present = { .kind = KIND_NONE };
+    struct change record;
+    char code[3];
+
+    if (counted_lists_follow(following->node, entry, &feed, &record) == ENTRY_IS_PRESENT)
+        member_facts_of(record.value[TIER_FEDERATION], &present);
+    size_t country = figures_country(present.country);
+
+    for (size_t i = 0; i < COUNTRIES && figures->by_country[country][entry->kind - 1] == 0; i++)
+        country = i;
+    memcpy(facts->country, figures_country_code(country, code), sizeof facts->country);
+}
+
+/* A member of a class that HQ does not declare is in the line without a class. */
+static struct breakdown_line *line_of(struct breakdown *breakdown, const char *member_class)
+{
+    for (size_t i = 0; i < breakdown->count; i++)
+        if (strcmp(breakdown->lines[i].name, member_class) == 0)
+            return &breakdown->lines[i];
+    return breakdown_line_of(breakdown, "");
+}
+
+static void subtract(const struct following *following, const struct counted_entry *entry)
+{
+    struct breakdown_line *line = line_of(&following->record->claimed, entry->member_class);
+    struct member_facts facts = { .kind = entry->kind, .status = MEMBER_ACTIVE };
+
+    find_country(following, entry, &facts);
+    figures_add(&following->record->figures, &facts, -1);
+    line->active[entry->kind - 1]--;
+    line->expired[entry->kind - 1] -= (entry->flags & ENTRY_EXPIRED) != 0;
+}
+
+static enum status take_out(void *context, const struct counted_entry *entry)
+{
+    const struct following *following = context;
+    const struct trail_stop here = trail_at(following->record->tally.code, entry->id);
+    const char *code = following->other->code;
+    enum status status = is_known(following, entry)
+                             ? OK
+                             : has_arrived(following, trail_after_offer(&here, code));
+
+    if (status == NOT_FOUND)
+        status = has_arrived(following, trail_after_transfer(&here, code));
+    if (status == OK)
+        subtract(following, entry);
+    return status;
+}
+
+static enum status read_known(struct following *following, enum ledger_slot slot)
+{
+    const struct counted_list list = counted_lists_get(following->node, following->other, slot);
+    enum status status = OK;
+
+    for (size_t i = 0; i < list.count && status == OK; i++) {
+        const uint8_t expired[ID_SIZE] = { list.entries[i].flags & ENTRY_EXPIRED };
+
+        if (!sodium_is_zero(list.entries[i].person, ID_SIZE))
+            status = id_table_add(&following->known, list.entries[i].person, expired);
+    }
+    return status;
+}
+
+static enum status follow_one(struct node *node, const struct day *day, size_t merger,
+                              size_t index)
+{
+    const int32_t date = day->result.terms.date;
+    const char *code = day->tallies[index].code;
+    const bool by_hq = day->tallies[index].without;
+    struct ledger_entry other;
+    struct ledger_entry own;
+    struct following following = { .node = node,
+                                   .other = &other.record.tally,
+                                   .record = &own.record };
+    enum status status = by_hq ? ledger_get(node, date, code, LEDGER_HQ_DRAFT, &other)
+                               : ledger_get_signed(node, date, code, &other);
+    bool changed = false;
+
+    if (status == OK)
+        status = ledger_get(node, date, day->tallies[merger].code, LEDGER_HQ_DRAFT, &own);
+    if (status == OK && strcmp(code, day->tallies[merger].into) == 0)
+        status = read_known(&following, by_hq ? LEDGER_HQ_DRAFT : LEDGER_FIRST);
+    if (status == OK)
+        status = counted_lists_remove(node, &own.record.tally, take_out, &following, &changed);
+    if (status == OK && changed)
+        status = stand_in_put(node, &own.record);
+    id_table_done(&following.known);
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* Any chapter may have members from an earlier offer, or from a transfer that was under way. */
+static bool may_have_members(struct node *node, const char *code, const char *receiver)
+{
+    return strcmp(code, receiver) == 0 ||
+           !typed_records_none(node, feeds_find(node, code), RECORD_ARRIVAL);
+}
+
+enum status mergers_follow(struct node *node, const struct day *day, size_t index)
+{
+    enum status status = OK;
+
+    if (day->closed || day_is_merger(day, index))
+        return OK;
+    for (size_t i = 0; i < day->result.count && status == OK; i++)
+        if (day_is_merger(day, i) &&
+            may_have_members(node, day->tallies[index].code, day->tallies[i].into))
+            status = follow_one(node, day, i, index);
+    return status;
+}
