@@ -166,7 +166,8 @@ static enum exit_code print_rows(const struct options *options, const json_t *co
             (void)json_object_set_new(row, "stale", json_true());
         if (json_text(row, "key")[0] == '\0')
             json_set_text(row, "key", regions ? NO_REGION : "(unknown)");
-        if (json_count(row, "members") + json_count(row, "memberships") != 0)
+        if (chapters || regions ||
+            json_count(row, "members") + json_count(row, "memberships") != 0)
             (void)json_array_append(shown, row);
     }
     return table_print_objects(options, columns, COUNT_OF(columns) - regions, shown);

@@ -201,14 +201,16 @@ static enum status scan_total(struct request *request, uint8_t letter, struct di
 
 /* --- rows --------------------------------------------------------------------------------- */
 
-/* Add a row, unless it has no members.  A key of NULL stands for no region. */
+static bool has_members(const struct kinds *kinds)
+{
+    return sum_of(kinds->kind) != 0 || (int64_t)members_of(kinds) > 0;
+}
+
+/* A key of NULL stands for no region. */
 static enum status add_row(struct rows *rows, const char *key, const char *name,
                            const struct kinds *kinds)
 {
     struct row *row;
-
-    if (sum_of(kinds->kind) == 0 && (int64_t)members_of(kinds) <= 0)
-        return OK;
     struct row *grown = array_grow(rows->list, sizeof *grown, rows->count, &rows->capacity, 64);
 
     if (grown == NULL)
@@ -233,7 +235,22 @@ static void rows_done(struct rows *rows)
 struct feed_count {
     enum counted_as as;
     struct kinds kinds;
+    bool is_known;    /* on a count date, the feed took part and this node has its figures */
+    bool has_records; /* it has members of any status */
 };
+
+/* A chapter without members keeps its row, so that somebody notices.  An HQ that has never had
+ * members of its own needs none. */
+static bool has_row(const struct node *node, const struct feed_count *by_feed, size_t feed)
+{
+    const struct feed_count *count = &by_feed[feed];
+
+    if (has_members(&count->kinds))
+        return true;
+    if (!count->is_known || count->as == COUNTED_AS_REVOKED)
+        return false;
+    return count->has_records || feed != feeds_find(node, "hq");
+}
 
 static enum status rows_by_chapter(const struct node *node, const struct feed_count *by_feed,
                                    enum counted_as as, struct rows *rows)
@@ -243,7 +260,7 @@ static enum status rows_by_chapter(const struct node *node, const struct feed_co
     for (size_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++) {
         const char *origin = node->feeds->list[i]->replica.feed.origin;
 
-        if (by_feed[i].as == as)
+        if (by_feed[i].as == as && has_row(node, by_feed, i))
             status = add_row(rows, origin, roster_name_of(node, origin), &by_feed[i].kinds);
     }
     return status;
@@ -253,19 +270,25 @@ static enum status rows_by_region(const struct node *node, const struct feed_cou
                                   struct rows *rows)
 {
     struct kinds by_region[ORIGINS_MAX] = { 0 };
+    bool is_shown[ORIGINS_MAX] = { false };
     uint32_t first[ORIGINS_MAX];
     enum status status = OK;
 
     counted_regions(node, first);
-    for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
-        for (int kind = KIND_INDIVIDUAL; kind < KIND_COUNT && by_feed[i].as == COUNTED_IN_TOTAL;
-             kind++) {
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        if (by_feed[i].as != COUNTED_IN_TOTAL)
+            continue;
+        is_shown[first[i]] |= has_row(node, by_feed, i);
+        for (int kind = KIND_INDIVIDUAL; kind < KIND_COUNT; kind++) {
             by_region[first[i]].kind[kind] += by_feed[i].kinds.kind[kind];
             by_region[first[i]].linked[kind] += by_feed[i].kinds.linked[kind];
             by_region[first[i]].members[kind - 1] += by_feed[i].kinds.members[kind - 1];
         }
+    }
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
-        status = add_row(rows, counted_region(node, i), counted_region(node, i), &by_region[i]);
+        if (is_shown[i])
+            status =
+                add_row(rows, counted_region(node, i), counted_region(node, i), &by_region[i]);
     return status;
 }
 
@@ -281,7 +304,7 @@ static enum status rows_by_value(const struct dimension *dimension, bool month,
         const char *name = NULL;
         char key[CODE_SIZE] = "";
 
-        if (!found->used)
+        if (!found->used || !has_members(&found->kinds))
             continue;
         if (value != 0 && month)
             (void)snprintf(key, sizeof key, "%04u-%02u", value / 12, value % 12 + 1);
@@ -303,7 +326,7 @@ static enum status rows_by_kind(const struct kinds *active, struct rows *rows)
         struct kinds kinds = { 0 };
 
         kinds_add(&kinds, kind, active->kind[kind], active->linked[kind]);
-        if (name != NULL)
+        if (name != NULL && has_members(&kinds))
             status = add_row(rows, name, name, &kinds);
     }
     return status;
@@ -317,7 +340,7 @@ static enum status rows_by_status(const struct dimension *dimension, struct rows
     for (int i = 0; i < MEMBER_STATUS_COUNT && status == OK; i++) {
         const char *name = member_status_name((enum member_status)i);
 
-        if (name != NULL)
+        if (name != NULL && has_members(&dimension->by_status[i]))
             status = add_row(rows, name, name, &dimension->by_status[i]);
     }
     return status;
@@ -458,7 +481,10 @@ static enum status gather(struct request *request, struct counts *counts)
             return status;
         for (int kind = 0; kind < KIND_COUNT; kind++)
             feed.by_status[MEMBER_ACTIVE].kind[kind] -= moved.active_by_kind[kind];
-        counts->by_feed[i] = (struct feed_count){ as, feed.by_status[MEMBER_ACTIVE] };
+        counts->by_feed[i] =
+            (struct feed_count){ as, feed.by_status[MEMBER_ACTIVE], true, false };
+        for (int state = 0; state < MEMBER_STATUS_COUNT; state++)
+            counts->by_feed[i].has_records |= sum_of(feed.by_status[state].kind) != 0;
         if (as == COUNTED_IN_TOTAL && counts->knows_expired)
             counts->by_feed[i].kinds.expired = homes_survey(node, i)->unlinked.expired;
     }
@@ -484,6 +510,7 @@ static enum status visit_past(void *context, uint32_t feed, enum counted_as as,
     struct counts *counts = context;
 
     counts->by_feed[feed].as = as;
+    counts->by_feed[feed].has_records = true;
     if (facts->status == MEMBER_ACTIVE)
         kinds_add(&counts->by_feed[feed].kinds, facts->kind, count, linked);
     if (as != COUNTED_IN_TOTAL)
@@ -495,6 +522,37 @@ static enum status visit_past(void *context, uint32_t feed, enum counted_as as,
                        facts->kind, count, linked);
 }
 
+/* Mark the feeds of a past date, because the walk passes over those without members. */
+static enum status mark_known(struct request *request, bool estimated,
+                              struct feed_count *by_feed)
+{
+    const int32_t date = (int32_t)ARGUMENT(request, date)->number;
+    struct node *node = request->node;
+    struct ledger_day held;
+    enum status status = ledger_get_day(node, date, &held);
+
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++) {
+        const char *code = node->feeds->list[i]->replica.feed.origin;
+        const size_t index = ledger_index_of(&held.day, code);
+        struct ledger_entry entry;
+        enum ledger_slot slot;
+
+        if (estimated) {
+            by_feed[i].as = counted_as(node, i);
+        } else if (ledger_has_group(&held, code)) {
+            by_feed[i].as = COUNTED_AS_GROUP;
+            status = ledger_get_signed(node, date, code, &entry);
+        } else {
+            status = index == held.day.result.count
+                         ? NOT_FOUND
+                         : ledger_get_counting(node, &held.day, index, &entry, &slot);
+        }
+        by_feed[i].is_known = status == OK;
+        status = status == NOT_FOUND ? OK : status;
+    }
+    return status == OK ? OK : request_store_error(request, status);
+}
+
 static enum status gather_past(struct request *request, struct counts *counts)
 {
     struct past past;
@@ -504,7 +562,8 @@ static enum status gather_past(struct request *request, struct counts *counts)
         return request_error(
             request, USAGE, "count by chapter, region, country, kind or status",
             "the figures of a past date cannot be grouped by month of joining");
-    if ((status = past_walk(request, visit_past, counts, &past)) != OK)
+    if ((status = past_walk(request, visit_past, counts, &past)) != OK ||
+        (status = mark_known(request, past.estimated, counts->by_feed)) != OK)
         return status;
     move_home(&past.homes, counts);
     for (size_t i = 0; i < counts->whole.slots && past.undivided; i++)
