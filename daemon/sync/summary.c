@@ -2,6 +2,7 @@
 /* summary.c - Send and receive summaries, and decide when they call for a full hello. */
 #include "daemon/sync/summary.h"
 #include "daemon/io/clock.h"
+#include "daemon/records/last_change.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/fetch_progress.h"
 #include "daemon/sync/list_reports.h"
@@ -143,7 +144,7 @@ static void send_summary(struct node *node, struct link *link, struct wire_summa
 
     summary.flags = link->summary.sent_flags = own_flags(node);
     if (links_is_to_hq(node, link))
-        summary.flags |= list_reports_flags(node);
+        summary.flags |= list_reports_flags(node) | last_change_flags(node);
     if (quiet_is_round_link(node, link))
         summary.stamp_ms = (uint64_t)(node->self->is_hq ? peer_stamp(link) : own_stamp(node));
     if (summary.stamp_ms > WIRE_STAMP_MAX)
@@ -375,6 +376,7 @@ void summary_on_message(struct node *node, struct link *link, struct slice messa
     if (node->self->is_hq) {
         note_stamp(link, (int64_t)summary.stamp_ms);
         list_reports_take(node, link->peer, summary.flags);
+        last_change_take(node, node->feeds->peers[link->peer]->code, summary.flags);
     }
     if (links_is_to_hq(node, link) || (BUG(SUMMARY_FROM_ANYONE) && summary.group_count != 0))
         take_round(node, link, summary);

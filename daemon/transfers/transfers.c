@@ -14,6 +14,7 @@
 #include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/last_change.h"
 #include "daemon/records/removals.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
@@ -336,7 +337,8 @@ enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE],
     choose_id(node, &view.old);
     transfers_leave_out(&view.old, offer, without);
     memcpy(result->id, view.old.id, ID_SIZE);
-    return put_sealed(node, &view, TRANSFER_OFFERED, result);
+    status = put_sealed(node, &view, TRANSFER_OFFERED, result);
+    return status == OK ? last_change_note(node) : status;
 }
 
 bool transfers_is_lost(struct node *node, const struct transfer_view *view)
@@ -578,9 +580,10 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
                                       transfers_companions(node, &view->old, how),
                                       result->id)) != NOT_FOUND)
         return status == OK ? EXISTS : turn_check(node, status);
-    if ((status = answer(node, &taken, TRANSFER_TAKEN, WHY_NONE)) == OK)
-        node->transfers->awaited++;
-    return status;
+    if ((status = answer(node, &taken, TRANSFER_TAKEN, WHY_NONE)) != OK)
+        return status;
+    node->transfers->awaited++;
+    return last_change_note(node);
 }
 
 enum status transfers_refuse(struct node *node, const struct transfer_view *view)

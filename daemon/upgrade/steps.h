@@ -24,6 +24,7 @@ enum status upgrade_backup_records(struct node *node) MUST_CHECK;
 enum status upgrade_checksums(struct node *node) MUST_CHECK;
 enum status upgrade_clock(struct node *node) MUST_CHECK;
 enum status upgrade_invitations(struct node *node) MUST_CHECK;
+enum status upgrade_last_change(struct node *node) MUST_CHECK;
 enum status upgrade_mirror_name(struct node *node) MUST_CHECK;
 enum status upgrade_recovery_report(struct node *node) MUST_CHECK;
 enum status upgrade_time(struct node *node) MUST_CHECK;

@@ -44,10 +44,10 @@ static enum status choose_mirror_name(struct node *node, uint64_t boot)
 
 static enum status convert(struct node *node)
 {
-    static upgrade_step *const unmarked[] = {
-        upgrade_backup_records, upgrade_checksums,       upgrade_clock, file_grace_await,
-        upgrade_invitations,    upgrade_recovery_report, upgrade_time
-    };
+    static upgrade_step *const unmarked[] = { upgrade_backup_records,  upgrade_checksums,
+                                              upgrade_clock,           file_grace_await,
+                                              upgrade_invitations,     upgrade_last_change,
+                                              upgrade_recovery_report, upgrade_time };
     struct store_txn *txn = &node->turn->txn;
     uint64_t boot = 0;
     enum status status;

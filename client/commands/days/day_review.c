@@ -8,6 +8,7 @@
 #include "client/output/table.h"
 #include "client/session/list.h"
 #include "proto/base/text_add.h"
+#include "proto/base/words.h"
 
 #define WHY_SIZE 512
 
@@ -33,6 +34,21 @@ static const struct {
       "active at HQ but without a home chapter, so billed nowhere. Ask the chapter why, and "
       "then change the status or applies_to at HQ." },
 };
+
+/* Add the figures of the reason "shrank" or "many-lapsed". */
+static void add_decline(const json_t *row, bool shrank, char out[WHY_SIZE])
+{
+    const json_t *decline = json_object_get(row, "decline");
+    const char *since = json_text(decline, "since");
+
+    if (shrank)
+        text_add(out, WHY_SIZE, ", down from %lld on %s to %lld", json_count(decline, "before"),
+                 since, json_count(decline, "now"));
+    else if (since[0] != '\0')
+        text_add(out, WHY_SIZE, ", %lld lapsed since %s", json_count(decline, "lost"), since);
+    else
+        text_add(out, WHY_SIZE, ", all %lld have lapsed", json_count(decline, "lost"));
+}
 
 static const char *why_of(const json_t *row, char out[WHY_SIZE])
 {
@@ -63,6 +79,10 @@ static const char *why_of(const json_t *row, char out[WHY_SIZE])
         const char *reason = json_string_value(json_array_get(list, at));
         const char *read = strcmp(reason, "stale-list") == 0 ? json_text(row, "list_read") : "";
 
+        if (words_contain("shrank many-lapsed", reason)) {
+            add_decline(row, strcmp(reason, "shrank") == 0, out);
+            continue;
+        }
         for (size_t i = 0; i < COUNT_OF(reasons); i++)
             if (strcmp(reason, reasons[i][0]) == 0)
                 reason = reasons[i][1];
@@ -106,21 +126,39 @@ static void print_next_steps(const json_t *day)
     if (any_row_gives(rows, "open-question"))
         print_line(
             "open question: the chapter imports its list again, and answers the question.");
+    if (any_row_gives(rows, "shrank") || any_row_gives(rows, "many-lapsed"))
+        print_line("down, lapsed: ask whether all payments were entered. If not, have them "
+                   "entered, and declare another count date.");
     if (any_row_has(rows, "named"))
         print_advice("", "To see who they are: chapterctl days show %s --names",
                      json_text(day, "date"));
 }
 
+/* Copy the rows.  The last change helps only to explain a decline. */
+static json_t *rows_to_show(const json_t *day)
+{
+    json_t *rows = json_deep_copy(json_object_get(day, "review"));
+
+    JSON_FOR_EACH (row, rows)
+        if (!json_is_object(json_object_get(row, "decline")))
+            (void)json_object_del(row, "last_change");
+        else if (json_is_null(json_object_get(row, "last_change")))
+            json_set_text(row, "last_change", "not known");
+    return rows;
+}
+
 enum exit_code day_print_review(const struct options *options, const json_t *day)
 {
     const char *currency = json_text(day, "currency");
-    const struct table_column columns[] = { { "CHAPTER", "chapter", NULL, 0, 0 },
-                                            { "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 },
-                                            { currency, "amount", NULL,
-                                              COLUMN_RIGHT | COLUMN_IF_USED, 0 },
-                                            { "WHY", "why", NULL, 0, 0 },
-                                            { "ASK", "ask", NULL, COLUMN_SHRINKS, 0 } };
-    const json_t *rows = json_object_get(day, "review");
+    const struct table_column columns[] = {
+        { "CHAPTER", "chapter", NULL, 0, 0 },
+        { "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 },
+        { currency, "amount", NULL, COLUMN_RIGHT | COLUMN_IF_USED, 0 },
+        { "WHY", "why", NULL, 0, 0 },
+        { "LAST CHANGE", "last_change", NULL, COLUMN_IF_USED, 0 },
+        { "ASK", "ask", NULL, COLUMN_SHRINKS, 0 }
+    };
+    json_auto_t *rows = rows_to_show(day);
     const json_t *chapters = json_object_get(day, "chapters");
     const bool asks = json_object_get(json_array_get(rows, 0), "ask") != NULL;
     CLEANUP(table_free)

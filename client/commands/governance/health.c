@@ -57,6 +57,12 @@ static void hide_undated(const struct options *options, json_t *object)
         (void)json_object_set_new(object, "since", json_null());
 }
 
+static void name_unknown_change(const struct options *options, json_t *chapter)
+{
+    if (options->form == OUTPUT_TEXT && json_is_null(json_object_get(chapter, "last_change")))
+        json_set_text(chapter, "last_change", "not known");
+}
+
 static void explain_undated(const struct options *options, const json_t *chapters)
 {
     for (size_t i = 0; i < json_array_size(chapters) && options->form == OUTPUT_TEXT; i++)
@@ -117,7 +123,8 @@ static enum exit_code print_all(const struct options *options, const json_t *res
         { "SINCE", "since", NULL, 0, 0 },
         { "TO DO", "remedy", NULL, COLUMN_SHRINKS, 0 },
         REGION_COLUMN,
-        { "TYPE", "type", NULL, COLUMN_IF_USED, 3 }
+        { "TYPE", "type", NULL, COLUMN_IF_USED, 3 },
+        { "LAST CHANGE", "last_change", NULL, COLUMN_IF_USED, 0 }
     };
     json_t *chapters = json_object_get(result, "health");
 
@@ -151,6 +158,8 @@ static enum exit_code print_one(const struct options *options, json_t *chapter)
     if (options->form == OUTPUT_TEXT)
         print_line("%s is %s%s%s", json_text(chapter, "chapter"), json_text(chapter, "state"),
                    since[0] == '\0' ? "" : " since ", since);
+    if (options->form == OUTPUT_TEXT && json_text(chapter, "last_change")[0] != '\0')
+        print_line("last change by a person or a list: %s", json_text(chapter, "last_change"));
     JSON_FOR_EACH (rule, rules) {
         hide_undated(options, rule);
         join_seats(rule, "wanted");
@@ -168,6 +177,8 @@ COMMAND(health, "chapters", "health", "[CHAPTER] [--by region]",
         "  good     it meets every rule\n"
         "  at-risk  it breaks a rule\n"
         "  failing  it has broken a rule for grace_days or longer (see chapters rules)\n"
+        "\n"
+        "LAST CHANGE is the day on which a person or a list last changed its members.\n"
         "\n"
         "  --by region  show only how many chapters of each region are in each state\n",
         RULES({ "--by", "by", ARGUMENT_TEXT }));
@@ -190,8 +201,10 @@ static enum exit_code run_health(struct session *session, struct arguments argum
         return code;
     chapters = json_object_get(result, "health");
     first = json_array_get(chapters, 0);
-    for (size_t i = 0; i < json_array_size(chapters); i++)
-        hide_undated(options, json_array_get(chapters, i));
+    JSON_FOR_EACH (chapter, chapters) {
+        hide_undated(options, chapter);
+        name_unknown_change(options, chapter);
+    }
     if (by_region && json_object_get(result, "regions") == NULL)
         code = session_report_malformed(session);
     else if (by_region)

@@ -7,7 +7,7 @@ import { dissolveChapter, mergeChapter } from "./dissolve_dialog.js";
 import { drawDissolution } from "./dissolve_progress.js";
 import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
-import { drawHealth } from "./health.js";
+import { drawHealth, sayLastChange } from "./health.js";
 import { _, country, number } from "./language.js";
 import { follow } from "./live.js";
 import { addressOf } from "./navigation.js";
@@ -25,6 +25,7 @@ function drawFacts(chapter) {
         chapter.chapter !== "hq" && markState(chapter),
         markGroup(chapter),
         isInTouch && fill(_("Last contact: {when}"), { when: chapter.heard }),
+        chapter.health && sayLastChange(chapter.health),
         chapter.listRead && fill(_("List last read: {when}"), { when: chapter.listRead }),
         entry.country && country(entry.country),
         region && el("a", { href: addressOf("chapters", { region }) }, fill(_("Region: {name}"), { name: region })),

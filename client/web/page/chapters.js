@@ -2,7 +2,7 @@
 /* chapters.js - List the chapters with their status, size, health and last contact. */
 import { el, fill, replace, update } from "./dom.js";
 import { endingNames, endingOf } from "./endings.js";
-import { markHealth } from "./health.js";
+import { lastChangeOf, markHealth } from "./health.js";
 import { _, ago, locale, number } from "./language.js";
 import { follow } from "./live.js";
 import { addressOf, record } from "./navigation.js";
@@ -74,6 +74,7 @@ export async function askChapters() {
             region: entry.region, type: entry.type, dissolved: entry.dissolved,
             name: feed.name || feed.chapter,
             counted: counted.get(feed.chapter)?.members ?? 0,
+            hasRow: counted.has(feed.chapter),
             linked: counted.get(feed.chapter)?.linked ?? 0,
             byKind: counted.get(feed.chapter)?.members_by_kind,
             apart: apart.has(feed.chapter) ? memberships : 0,
@@ -137,9 +138,9 @@ function drawName(row) {
 }
 
 /* Draw nodes with their total.  Chapters beyond `most` share one row, so that the rows still add up. */
-export function drawChapters(page, nodes, { most = Infinity, versions = false } = {}) {
+export function drawChapters(page, nodes, { most = Infinity, detailed = false } = {}) {
     const chapters = nodes.filter((node) => node.chapter !== "hq");
-    const direct = nodes.filter((node) => node.chapter === "hq" && node.counted > 0);
+    const direct = nodes.filter((node) => node.chapter === "hq" && node.hasRow);
     const rest = chapters.length > most + 1 ? chapters.slice(most) : [];
     const others = subtotal(fill(_("{count} others"), { count: number(rest.length) }), rest);
     const isChapter = (row) => row.chapter !== undefined && row.chapter !== "hq";
@@ -154,9 +155,11 @@ export function drawChapters(page, nodes, { most = Infinity, versions = false } 
         [_("Health"), ({ health }) => health && markHealth(health)],
         [_("Last contact"), (row) => isInTouch(row) && row.heard, "detail screen-only",
          (row) => isInTouch(row) ? row.head_time?.slice(0, 10) : null],
+        detailed &&
+        [_("Last change"), ({ health }) => health && lastChangeOf(health), "detail", ({ health }) => health?.last_change ?? null],
         nodes.some((node) => node.listRead) &&
         [_("List last read"), (row) => row.listRead, "detail screen-only", (row) => row.source?.last_read?.slice(0, 10) ?? null],
-        versions && [_("Version"), (row) => row.entry?.version, "detail screen-only"],
+        detailed && [_("Version"), (row) => row.entry?.version, "detail screen-only"],
         [_("Members"), (row) => !row.left_out && members(row, "counted"), "figure"],
         nodes.some((node) => node.apart > 0) &&
         [_("Not in the total"), (row) => row.apart > 0 && members(row, "apart"), "figure"],
@@ -183,7 +186,7 @@ export async function showChapters(main, page) {
             el("select", { id: "region", onchange }, ["", ...regions].map((name) =>
                 el("option", { value: name, selected: name === region }, name || _("All regions")))))));
         update(list, region && el("p", { class: "print-only" }, fill(_("Region: {name}"), { name: region })),
-               drawChapters(page, shown, { versions: page.isHq }) ||
+               drawChapters(page, shown, { detailed: page.isHq }) ||
                noRows(region ? _("This region has no chapters.") : _("No chapter has joined yet.")));
     };
 

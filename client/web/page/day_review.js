@@ -6,6 +6,7 @@ import { notesOfDifferences } from "./day_classes.js";
 import { sayDoubts } from "./day_doubts.js";
 import { drawNotes } from "./day_notes.js";
 import { el, fill, fillText } from "./dom.js";
+import { sayLastChange } from "./health.js";
 import { _, date, n_, number } from "./language.js";
 import { askSeats, contactOf, drawContact } from "./seats.js";
 import { figureColumn, table } from "./table.js";
@@ -32,8 +33,20 @@ const reasons = {
     "counted-late": _("It counted late, so later changes are included."),
 };
 
+function sayDecline({ before, lost, now, since }, shrank) {
+    const values = { before: number(before ?? 0), count: number(lost), now: number(now), date: since && date(since) };
+
+    if (shrank) {
+        return fillText(_("Its members have fallen from {before} on {date} to {now}."), values);
+    }
+    return fillText(since ? _("Many members have lapsed since {date} ({count}).") : _("All its members have lapsed ({count})."),
+                    values);
+}
+
 const sayWhy = (row) => [
-    ...row.reasons.map((reason) => reasons[reason] ?? reason),
+    ...row.reasons.map((reason) => ["shrank", "many-lapsed"].includes(reason) ? sayDecline(row.decline, reason === "shrank")
+        : reasons[reason] ?? reason),
+    row.decline && _("Ask whether all payments were entered."),
     row.list_read && fillText(_("List last read: {when}"), { when: date(row.list_read.slice(0, 10)) }),
 ].filter(Boolean).join(" ");
 
@@ -46,7 +59,8 @@ const sayInReview = ({ in_review: count }) => count > 0 && fill(
 function drawProblem(day, row) {
     const href = `#/day/${day.date}/doubts/${row.chapter}`;
 
-    return [sayWhy(row), ...sayDoubts(row).map((text) => row.named > 0 ? el("a", { href }, text) : text), sayInReview(row)]
+    return [sayWhy(row), row.decline && sayLastChange(row),
+            ...sayDoubts(row).map((text) => row.named > 0 ? el("a", { href }, text) : text), sayInReview(row)]
         .filter(Boolean).map((line) => el("div", {}, line));
 }
 

@@ -19,6 +19,13 @@ export function markHealth({ state, rules }) {
     return rules.length === 0 ? mark("off", _("No rules")) : mark(...states[state] ?? ["warn", state]);
 }
 
+/* Give the day on which a person or a list last changed the chapter's members. */
+export const lastChangeOf = ({ last_change: day }) => day ? date(day) : _("not known");
+
+/* Only headquarters and the chapter itself have that day. */
+export const sayLastChange = (row) => row.last_change !== undefined &&
+    fill(_("Last change by a person or a list: {when}"), { when: lastChangeOf(row) });
+
 function sayRule({ rule, kept, wanted, found, remedy }) {
     switch (rule) {
     case "members_min":

@@ -6,6 +6,7 @@
  * adds the single people that doubts.c finds. */
 #include "daemon/control/days/day.h"
 #include "daemon/control/days/day_classes.h"
+#include "daemon/control/days/decline.h"
 #include "daemon/control/days/doubts.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
@@ -14,6 +15,7 @@
 #include "daemon/governance/offices.h"
 #include "daemon/own/year.h"
 #include "daemon/records/calendar.h"
+#include "daemon/records/last_change.h"
 #include "daemon/records/restored.h"
 #include "daemon/sync/list_reports.h"
 #include "daemon/trust/roster.h"
@@ -31,11 +33,13 @@
 
 struct row {
     const char *code;
-    const char *reasons[9];
+    const char *reasons[10];
     size_t reason_count;
     bool doubts_all;    /* a reason puts all the chapter's members in doubt */
     bool tally_decides; /* the members past their grace period come from the tally */
     uint64_t list_read_s;
+    bool has_lapsed; /* `dues` has the members who have lapsed since then */
+    struct decline decline;
     uint64_t expired;
     uint64_t in_review; /* imported rows, whose dues are unknown */
     uint64_t doubts[DOUBT_COUNT];
@@ -124,6 +128,7 @@ static void add_reasons(const struct review *review, const struct tally_record *
         add_lapsed(node, record, row->list_read_s, breakdown_line_of(&row->dues, ""));
     else
         row->list_read_s = 0;
+    row->has_lapsed = is_stale;
     add_reason(row, is_stale, "stale-list");
     add_reason(row, record->open_question, "open-question");
     add_reason(row, lacks_classes(terms, &record->claimed), "no-classes");
@@ -247,6 +252,23 @@ static void review_tally(const struct review *review, size_t index, const char *
     row->has_figures &= breakdown_add(&row->dues, &billed);
 }
 
+/* The members who are gone may have paid.  Their classes are not known. */
+static void add_decline(struct row *row, struct decline decline)
+{
+    struct breakdown lost;
+
+    row->decline = decline;
+    add_reason(row, decline.reason == DECLINE_SHRANK, "shrank");
+    add_reason(row, decline.reason == DECLINE_LAPSED, "many-lapsed");
+    if (decline.reason == DECLINE_NONE || row->has_lapsed)
+        return;
+    breakdown_by_kind(decline.lost, &lost);
+    if (bill_applies_to(row->code))
+        row->has_figures &= breakdown_add(&row->dues, &lost);
+    else
+        row->unbilled += kinds_sum(decline.lost);
+}
+
 static enum status add_doubted(void *context, const struct doubted *doubted)
 {
     const struct review *review = context;
@@ -341,10 +363,25 @@ static void write_doubt(const struct row *row, enum doubt doubt, struct mp_write
     mp_write_key_uint(writer, doubt_name(doubt), row->doubts[doubt]);
 }
 
+static void write_decline(const struct decline *decline, struct mp_writer *writer)
+{
+    mp_write_text(writer, "decline");
+    if (decline->reason == DECLINE_NONE) {
+        mp_write_nil(writer);
+        return;
+    }
+    mp_write_map(writer, 4);
+    value_write_key_uint_if(writer, "before", decline->since != 0, decline->before);
+    mp_write_key_uint(writer, "lost", kinds_sum(decline->lost));
+    mp_write_key_uint(writer, "now", decline->now);
+    value_write_key_date_if(writer, "since", decline->since != 0, decline->since);
+}
+
 static void write_finding(struct node *node, const struct finding *finding, bool closing,
                           struct mp_writer *writer)
 {
     const struct row *row = finding->row;
+    const int32_t changed = last_change_of(node, row->code);
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "amount");
     if (finding->has_amount)
@@ -354,8 +391,11 @@ static void write_finding(struct node *node, const struct finding *finding, bool
     if (closing) /* "days.show" must not reveal names */
         write_officer(node, row->code, writer);
     mp_write_key_text(writer, "chapter", row->code);
+    write_decline(&row->decline, writer);
     mp_write_key_uint(writer, "expired", row->expired);
     mp_write_key_uint(writer, "in_review", row->in_review);
+    if (last_change_is_visible(node, row->code))
+        value_write_key_date_if(writer, "last_change", changed != 0, changed);
     value_write_key_time(writer, "list_read", row->list_read_s);
     value_write_key_uint_if(writer, "members", row->has_figures, finding->members);
     mp_write_key_text(writer, "name", roster_name_of(node, row->code));
@@ -411,14 +451,19 @@ enum status day_write_review(struct request *request, const struct day *day,
                              .homes = homes,
                              .rows = calloc(day->result.count + 1, sizeof *review.rows) };
     struct finding findings[ORIGINS_MAX];
+    struct decline declines[ORIGINS_MAX];
     size_t count = 0;
+    enum status status;
 
     if (review.rows == NULL)
         return NO_MEMORY;
-    for (size_t i = 0; i < day->result.count; i++)
+    if ((status = decline_find(node, day, declines)) != OK)
+        return status;
+    for (size_t i = 0; i < day->result.count; i++) {
         review_tally(&review, i, problems[i]);
-    const enum status status = doubts_walk(node, day, add_doubted, &review);
-
+        add_decline(&review.rows[i], declines[i]);
+    }
+    status = doubts_walk(node, day, add_doubted, &review);
     for (size_t i = 0; i < day->result.count; i++)
         if (needs_a_look(&review.rows[i]))
             findings[count++] = finding_of(day, &review.rows[i]);

@@ -7,6 +7,7 @@
 #include "daemon/control/subtotals.h"
 #include "daemon/control/values.h"
 #include "daemon/governance/rules.h"
+#include "daemon/records/last_change.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/state.h"
@@ -163,13 +164,14 @@ static void write_finding(struct mp_writer *writer, const struct verdict *verdic
     mp_map_end(writer, map);
 }
 
-static void write_chapter(struct mp_writer *writer, const struct roster_entry *entry,
-                          const struct verdict *verdict)
+static void write_chapter(struct mp_writer *writer, struct node *node,
+                          const struct roster_entry *entry, const struct verdict *verdict)
 {
     static const char *const states[] = { "good", "at-risk", "failing" };
     static const enum rule_kind kinds[] = { RULE_MEMBERS_MIN, RULE_OFFICES,
                                             RULE_DAYS_MISSED_MAX };
     CLEANUP(listing_done) struct listing findings = { 0 };
+    const int32_t changed = last_change_of(node, entry->code);
 
     listing_init(&findings);
     for (size_t i = 0; i < COUNT_OF(kinds); i++)
@@ -177,6 +179,8 @@ static void write_chapter(struct mp_writer *writer, const struct roster_entry *e
             write_finding(listing_add(&findings), verdict, kinds[i]);
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", entry->code);
+    if (last_change_is_visible(node, entry->code))
+        value_write_key_date_if(writer, "last_change", changed != 0, changed);
     mp_write_key_text(writer, "name", entry->name);
     value_write_key_text(writer, "region", slice_of_text(entry->region));
     listing_write(writer, "rules", &findings);
@@ -221,7 +225,7 @@ enum status control_health(struct request *request, struct mp_writer *writer)
         if ((status = rules_facts(node, &verdict->rules, entry->code, &verdict->facts)) != OK)
             return request_store_error(request, status);
         health_judge(&verdict->rules, &verdict->facts, &verdict->health);
-        write_chapter(listing_add(&chapters), entry, verdict);
+        write_chapter(listing_add(&chapters), node, entry, verdict);
         add_to_region(node, entry->code, &verdict->health, &regions);
     }
     if (only->given && chapters.count == 0)

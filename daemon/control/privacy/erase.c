@@ -13,6 +13,7 @@
 #include "daemon/erasure/remains.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/own/fields.h"
+#include "daemon/records/last_change.h"
 #include "daemon/trust/signing.h"
 #include "daemon/trust/standing.h"
 #include "daemon/turn/feeds.h"
@@ -134,6 +135,7 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
         return request_refuse(request, fields_refusal(&result), result.status,
                               "chapterctl members list --search TEXT", "%s", result.error);
     if ((status = note_matched(request->node, id)) != OK ||
+        (status = last_change_note(request->node)) != OK ||
         (status = cut_off_note_erasure(request->node)) != OK ||
         (status = erase_report(request->node, id, report)) != OK)
         return request_store_error(request, status);
