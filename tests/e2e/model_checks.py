@@ -49,7 +49,6 @@ def compare_alarms(w, *undecided):
         own = [p.at[code] for p in w.model.people
                if code in p.at and p.at[code].status == "active"]
         expected = {*undecided, "life-ends-at-hq",  # see compare_life_notices()
-                    *["lapses-waiting"] * bool(w.model.overdue_at(code)),
                     *["in-grace"] * (sum(map(w.model.expired, own)) > 5)}
         if any(x.lapsed_by_undo and x.expires and not w.model.expired(x)
                for p in w.model.people if (x := p.at.get(code))):
