@@ -167,7 +167,8 @@ static void warn_of_revoked(const struct options *options, const json_t *page, j
         (void)json_object_set_new(named, chapter, json_null());
         if (json_flag(revoked, "shown"))
             report_warning(options,
-                           "HQ has revoked %s, so its members are not counted and get no mail.",
+                           "HQ has revoked %s, so its members are not counted in today's "
+                           "totals and get no mail.",
                            chapter);
         else
             report_warning(options,

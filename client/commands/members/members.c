@@ -33,7 +33,8 @@ static enum exit_code get_member(struct session *session, const char *id, json_t
         *out_member = json_incref(json_object_get(result, "member"));
     if (json_flag(result, "revoked"))
         report_warning(session_options(session),
-                       "HQ has revoked %s, so this member is not counted and gets no mail.",
+                       "HQ has revoked %s, so this member is not counted in today's totals and "
+                       "gets no mail.",
                        json_text(json_object_get(result, "member"), "chapter"));
     json_decref(result);
     json_decref(args);
