@@ -200,24 +200,40 @@ def test_a_hidden_name_is_lost_in_a_dissolution():
 
 
 def test_lapsed_by_a_wrong_clock():
+    """The daemon takes back its own lapse, and leaves that of an edit to a person."""
     with Dated() as f:
         fr = f.join("fr")
-        ana, bo, cy = (add(fr, "name=" + x, "expires=2031-06-22") for x in ("Ana", "Bo", "Cy"))
+        ana, bo, cy = (add(fr, "name=" + x, "expires=2031-12-31") for x in ("Ana", "Bo", "Cy"))
         fr.ctl("members", "edit", cy, "status=lapsed")
+        fr.ctl("members", "edit", bo, "expires=2031-06-22")
         f.set_wrong("fr", 5 * 86400)
         fr.ctl("clock", "confirm", "2031-06-25")
-        fr.ctl("members", "lapse", "--confirm")
+        fr.ctl("members", "edit", ana, "expires=2031-06-22")
+        fr.ctl("members", "lapse")
         check(not found(fr), "an ordinary lapse")
         f.set_wrong("fr", 0)
         fr.ctl("clock", "confirm", "2031-06-20")
-        fr.ctl("members", "edit", bo, "country=FR")  # only the history tells now
-        check(raised(f, fr, "lapsed-paid-up")["values"]["count"] == 2, fr.status())
+        wait_until(lambda: fr.json("members", "show", bo)["status"] == "active", HEARD, "Bo")
+        check(raised(f, fr, "lapsed-paid-up")["values"]["count"] == 1, fr.status())
         f.agree()
         check([x["id"] for x in f.hq.json("verify", "--deep")["findings"]] == [ana], "HQ sees one")
         follow(f, f.hq, raised(f, f.hq, "lapsed-paid-up"))
-        for status in ("active", "lapsed"):
-            fr.ctl("members", "edit", bo, "status=" + status)
         cleared(f, "lapsed-paid-up")
+
+
+def test_a_right_lapse_at_hq_is_no_finding():
+    """The chapter's later end date shows, but its secretary has marked the member as lapsed."""
+    with Dated() as f:
+        fr = f.join("fr")
+        member = add(fr, "name=Ana", "email=ana@example.org", "expires=2032-12-31")
+        add(f.hq, "name=Ana", "email=ana@example.org", "expires=2031-06-30", "applies_to=fr")
+        wait_until(lambda: fr.json("members", "show", member).get("hq_id"), HEARD, "the link")
+        fr.ctl("members", "edit", member, "status=lapsed")
+        f.agree()
+        f.pass_to("2031-07-10")
+        f.signed("2031-07-01")
+        wait_until(lambda: fr.json("members", "show", member)["status"] == "lapsed", HEARD, "lapse")
+        check(not found(fr), found(fr))
 
 
 def test_ordinary_and_stuck_transfers():
@@ -266,5 +282,6 @@ if __name__ == "__main__":
     main(test_repeated_numbers, test_twice_and_erased_after_a_dissolution,
          test_a_list_has_added_a_mover_again, test_a_linked_member_is_no_second_record,
          test_erased_but_in_a_revoked_feed,
-         test_a_hidden_name_is_lost_in_a_dissolution, test_lapsed_by_a_wrong_clock,
+         test_a_hidden_name_is_lost_in_a_dissolution, test_a_right_lapse_at_hq_is_no_finding,
+         test_lapsed_by_a_wrong_clock,
          test_ordinary_and_stuck_transfers, test_a_member_in_no_chapter)

@@ -251,8 +251,8 @@ def test_a_lone_hq_that_started_ahead_says_what_happened():
         alarm_with(f, hq, "lapsed too early")
         hq.ctl("clock", "confirm", "2031-06-20")
         alarm_with(f, hq, JULY + " is open, but has not begun")
-        check(member in hq.ctl("members", "list", "--status", "lapsed")[1], "not listed")
-        hq.ctl("members", "edit", member, "status=active")
+        wait_until(lambda: hq.json("members", "show", member)["status"] == "active", HEARD,
+                   "the lapse is taken back", 0.1)
         hq.ctl("days", "declare", "2031-07-08")
         f.pass_to("2031-07-08")
         equal(clock_alarms(hq), [])

@@ -4,6 +4,7 @@ clock caused."""
 
 import json
 
+import restores
 from dated import Dated
 from federation import HEARD, check, main, wait_until
 
@@ -48,6 +49,14 @@ def set_grace(node, days):
     node.ctl("members", "year", "grace_days=%d" % days)
 
 
+def hold_lapses(node):
+    """Make lapses wait for a week, as they do after a restore of private end dates."""
+    node.ctl("tiers", "set", "expires=chapter")
+    restores.save(node)
+    restores.go_back(node)
+    restores.recover(node)
+
+
 def go_offline(f):
     """Stop HQ, and let its last heartbeat grow too old to deny a date."""
     f.agree()
@@ -79,9 +88,9 @@ def test_an_outage_changes_no_tally():
         f.hq.stop()
         fill(off.start(), (1, None))
         f.hq.start()
-        for date, counted in ((JULY, 177), (AUGUST, 170), (SEPTEMBER, 170)):
+        for date, counted in ((JULY, 147), (AUGUST, 140), (SEPTEMBER, 140)):
             day = f.signed(date)
-            equal((figures(day, "fr"), figures(day, "lu")), ((counted, 30), (counted, 30)))
+            equal((figures(day, "fr"), figures(day, "lu")), ((counted, 0), (counted, 0)))
         f.check_logs()
 
 
@@ -91,39 +100,21 @@ def test_the_first_edit_waits_for_the_lapses():
         ids = fill(fr, (90, None), (10, "2031-06-22"))
         fr.stop()
         f.pass_to("2031-06-25")
-        fr.start().ctl("members", "remove", ids[0])  # 10 of 99 would need confirmation
+        fr.start().ctl("members", "remove", ids[0])
         equal(having(fr, "lapsed"), set(ids[90:]))
 
 
-def test_past_dates_entered_together_wait():
+def test_past_dates_lapse_however_many():
     with Dated() as f:
-        fr = f.join("fr")
-        set_grace(fr, 0)
-        for node in (f.hq, fr):
-            node.ctl("members", "lapse")
-            fill(node, (10, None), *((1, "2031-06-%02d" % day) for day in range(1, 20)))
+        fr, lu = f.join("fr"), f.join("lu")
+        lu.ctl("tiers", "set", "expires=chapter")
         f.pass_to("2031-06-30 12:00")
-        for node in (f.hq, fr):
-            fill(node, (2, "2031-01-15"))
+        for node in (f.hq, fr, lu):
+            fill(node, (10, None), (20, "2031-06-30"),
+                 *((1, "2031-06-%02d" % day) for day in range(1, 20)))
         f.pass_to(JULY)
         day = f.signed(JULY)
-        equal((figures(day, "hq"), figures(day, "fr")), ((29, 19), (29, 19)))
-        check("members year" in told(f.hq, "alarms", "19 memberships")["text"], "no hint")
-        told(fr, "alarms", "The grace period does not apply")
-        equal(fr.json("members", "lapse", "--confirm")["lapsed"], 19)
-
-
-def test_past_dates_that_the_chapter_keeps_to_itself_wait():
-    with Dated() as f:
-        fr = f.join("fr")
-        fr.ctl("tiers", "set", "expires=chapter")
-        ids = fill(fr, (9, None))
-        f.pass_to("2031-06-30 12:00")
-        fr.apply([{"op": "put", "id": member,
-                   "fields": {"status": "active", "expires": "2031-06-2%d" % (n + 1)}}
-                  for n, member in enumerate(ids)])
-        f.pass_to(JULY)
-        equal(figures(f.signed(JULY), "fr"), (9, 9))
+        equal([figures(day, code) for code in ("hq", "fr", "lu")], [(10, 0)] * 3)
 
 
 def test_members_lapse_when_the_machine_wakes_up():
@@ -154,6 +145,55 @@ def test_a_grace_period():
         for wrong in ("366", "-1", "1000", "soon"):
             code, out, err = fr.ctl("members", "year", "grace_days=" + wrong, check=False)
             check(code != 0 and "from 0 to 365" in out + err, (wrong, code, out, err))
+
+
+def confirm_clock(f, node, days_ahead, date):
+    f.set_wrong(node.code, days_ahead * DAY_S)
+    node.ctl("clock", "confirm", date)
+
+
+def test_only_the_daemons_early_lapses_are_taken_back():
+    with Dated() as f:
+        hq = f.hq
+        set_grace(hq, 2)
+        hq.ctl("tiers", "set", "expires=chapter")
+        early = fill(hq, (20, "2031-06-22"), (1, "2031-06-19"))
+        due, before, meanwhile, again = fill(hq, (1, "2031-06-17"), (1, "2031-06-22"),
+                                             (1, "2031-12-31"), (1, "2031-06-22"))
+        hq.ctl("members", "edit", before, "status=lapsed")
+        confirm_clock(f, hq, 8, "2031-06-28")
+        wait_until(lambda: len(having(hq, "lapsed")) == 24, HEARD, "the early lapses", 0.1)
+        for member, *changes in ((before, "country=FR"), (early[0], "country=FR"),
+                                 (meanwhile, "status=lapsed"),
+                                 (again, "status=active", "status=lapsed")):
+            for change in changes:
+                hq.ctl("members", "edit", member, change)
+        listed = hq.add(name="Entered As Lapsed", status="lapsed", expires="2031-06-22")["id"]
+        confirm_clock(f, hq, 0, "2031-06-20")
+        wait_until(lambda: f.files_contain("hq", "event=lapses_undone members=21"), HEARD,
+                   "the lapses are taken back", 0.1)
+        equal(having(hq, "active"), set(early))
+        equal(having(hq, "lapsed"), {due, before, meanwhile, again, listed})
+
+
+def test_early_lapses_are_taken_back_before_a_count():
+    """The chapter runs with the right date again only when a count is due."""
+    with Dated() as f:
+        fr = f.join("fr")
+        f.pass_to(JULY)
+        f.signed(JULY)
+        f.hq.ctl("days", "declare", "2031-07-09", "--for", "report")
+        fill(fr, (20, "2031-07-15"), (1, "2031-07-05"))
+        f.agree()
+        f.hq.stop()
+        confirm_clock(f, fr, 20, "2031-07-21")
+        wait_until(lambda: len(having(fr, "lapsed")) == 21, HEARD, "the early lapses", 0.1)
+        fr.stop()
+        f.set_wrong("fr", 0)
+        f.pass_to("2031-07-09 12:00")
+        f.hq.start()
+        fr.start()
+        equal(figures(f.signed("2031-07-09"), "fr"), (20, 0))
 
 
 def lapse_by_a_wrong_clock(f, fr):
@@ -252,8 +292,8 @@ def test_a_clock_years_ahead_counts_nothing():
 
 if __name__ == "__main__":
     main(test_an_outage_changes_no_tally, test_the_first_edit_waits_for_the_lapses,
-         test_past_dates_entered_together_wait,
-         test_past_dates_that_the_chapter_keeps_to_itself_wait,
+         test_past_dates_lapse_however_many, test_only_the_daemons_early_lapses_are_taken_back,
+         test_early_lapses_are_taken_back_before_a_count,
          test_members_lapse_when_the_machine_wakes_up, test_a_grace_period,
          test_lapses_are_undone_when_the_clock_is_set_back,
          test_lapses_are_undone_when_hq_denies_the_date,

@@ -15,10 +15,14 @@ FEATURES = ("HQ first", "chapter first", "fee at HQ", "fee at chapter", "fee set
             "API", "merge at HQ", "merge at chapter", "transfer", "dissolution", "erasure", "undo",
             "offline", "New Year", "life")
 PAIRS = set(itertools.combinations(FEATURES, 2))
-GIVEN_NAMES = ("Ada Boris Chloe Diego Emma Farid Greta Hugo Ines Jamal Keiko Louis Maria Nils Omar "
-               "Paula Rosa Sven Tariq Vera Yusuf Zoe").split()
-FAMILY_NAMES = ("Abara Berg Costa Dubois Endo Fischer Graf Haddad Ivanov Joly Kumar Lima Moreau "
-                "Novak Okoye Petit Rossi Silva Tanaka Weber").split()
+
+
+def make_names():
+    """Yield names that share no word, because an import asks about a namesake of a lost row."""
+    syllables = [consonant + vowel for consonant in "bdfklmnprstvz" for vowel in "aeiou"]
+    dice = random.Random(0)
+    while True:
+        yield ["".join(dice.sample(syllables, 4)).title() for _ in range(2)]
 
 
 def text(value):
@@ -44,7 +48,7 @@ class World(contextlib.ExitStack):
         self.ids = collections.defaultdict(dict)  # office -> name -> id, as last compared
         self.events = []  # (name, or None for everybody; line)
         self.features = collections.defaultdict(set)  # by name
-        self.names = itertools.product(FAMILY_NAMES, GIVEN_NAMES)
+        self.names = make_names()
         self.apis = {}
         self.removals = collections.Counter()  # by office and date
         self.fixed_grace = set()  # the offices that never change their grace period

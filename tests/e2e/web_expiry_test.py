@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: MPL-2.0
-"""The web UI around New Year: the warnings, the membership year, Renew, Add and Mark as lapsed."""
+"""The web UI around New Year: the warnings, the membership year, Renew and Add."""
 
 from applying import approve, becomes, sign_up
 from browser import Browser, browser_of, run
 from dated import Dated
 from federation import Node, check
-from lapse_test import equal, fill, having
+from lapse_test import equal, fill
 from year_test import DUES, END, NEXT_END, end_of
 
 
@@ -14,7 +14,7 @@ def read_the_warnings(browser: Browser) -> None:
     browser.fits("expiring-members")
     browser.open("days")
     browser.sees(".expiring", "32 memberships will have expired by the count on Jan 4, 2032")
-    browser.sees(".expiring", "30 will still be counted, unless you mark them")
+    browser.sees(".expiring", "30 will still be counted, because of their grace period")
     browser.sees(".expiring", "€320.00 for 32 members.")
     browser.sees(".expiring", "Jan 5, 2032. Only paid-up members count")
     browser.sees(".expiring", "renew first. Dues at stake: €224.00 for 32 members.")
@@ -44,19 +44,6 @@ def see_the_overdue(browser: Browser, fr: Node) -> None:
     browser.press("", "tbody a")
     browser.sees(".member-summary .badge", "Overdue")
     fr.ctl("members", "remove", paid)
-
-
-def mark_as_lapsed(browser: Browser, fr: Node) -> None:
-    browser.open("status")
-    browser.press("Mark as lapsed")
-    browser.sees("dialog summary", "30 members will be marked as lapsed")
-    browser.sees("dialog li", "M 29")
-    browser.fits("lapse")
-    equal(len(having(fr, "lapsed")), 2)
-    browser.press("Mark as lapsed", "dialog button.main")
-    browser.sees("#message", "30 members were marked as lapsed")
-    browser.open("changes")
-    browser.sees(".recent-changes li", "Marked as lapsed: 30 members")
 
 
 def set_the_year(browser: Browser, fr: Node) -> None:
@@ -117,6 +104,7 @@ def test_new_year() -> None:
         lu = f.join("lu")
         with browser_of(lu) as browser:
             include_those_who_renew_at_hq(browser, f.hq, lu)
+        fr.ctl("members", "year", "grace_days=10")
         ids = fill(fr, (30, END), (2, "2031-12-20"), (10, NEXT_END), (1, None))
         f.agree()
         with browser_of(fr) as browser:
@@ -124,7 +112,6 @@ def test_new_year() -> None:
             f.pass_to("2032-01-06 12:00")
             f.signed("2032-01-05")
             see_the_overdue(browser, fr)
-            mark_as_lapsed(browser, fr)
             set_the_year(browser, fr)
             renew_and_add(browser, fr, ids[0])
             browser.is_well()

@@ -7,7 +7,7 @@ import shutil
 from api import api_of
 from dated import Dated
 from federation import MENDED, Node, check, main, wait_until
-from lapse_test import equal, figures, fill, having, set_grace, told
+from lapse_test import equal, figures, fill, having, hold_lapses, set_grace, told
 
 END, NEXT_END, DUES = "2031-12-31", "2032-12-31", "2032-01-04"
 
@@ -110,7 +110,7 @@ def check_inheritance(f: Dated, chapter: Node, with_grace: Node) -> None:
     equal(setting(with_grace, "ends=hq"), ("06-30", "hq", 2, "own"))
     f.agree()
     equal(published(f.hq),
-          {"hq": {"ends": 630, "grace_days": 20}, "fr": {}, "be": {"ends": 1231},
+          {"hq": {"ends": 630, "grace_days": 20}, "fr": {}, "be": {"ends": 1231, "grace_days": 30},
            "lu": {"fee": 2, "grace_days": 2}})
 
 
@@ -133,7 +133,7 @@ def test_new_year() -> None:
         f.pass_to("2031-12-05 12:00")
         f.hurry_until(lambda: all(outlook(node) for node in nodes), MENDED, "the warnings")
         equal([outlook(node) for node in nodes],
-              [[(DUES, 42, 0, 10)], [(DUES, 42, 30, 0)], [(DUES, 42, 0, 40)]])
+              [[(DUES, 42, 0, 0)], [(DUES, 42, 30, 0)], [(DUES, 42, 0, 0)]])
         backup = os.path.join(f.dir, "lu.backup")
         gentle.ctl("backup", backup)
         gentle.ctl("members", "year", "fee=chapter")
@@ -141,9 +141,9 @@ def test_new_year() -> None:
         # The missed counts come before the new setting, as if the node had been running.
         unset.stop()
         f.pass_to("2032-01-06 12:00")
-        unset.start().ctl("members", "year", "ends=12-31")
+        unset.start().ctl("members", "year", "ends=12-31", "grace_days=30")
         day = f.signed(DUES)
-        equal([figures(day, node.code) for node in nodes], [(31, 10), (51, 30), (61, 40)])
+        equal([figures(day, node.code) for node in nodes], [(21, 0), (51, 30), (21, 0)])
 
         gentle.stop()
         shutil.rmtree(gentle.dir)
@@ -159,21 +159,22 @@ def test_new_year() -> None:
 
 def test_confirmed_lapses_are_listed_and_can_be_undone() -> None:
     with Dated() as f:
-        hq = f.hq
-        hq.ctl("members", "lapse")
-        expired = set(fill(hq, (1100, "2031-06-10")))
-        fill(hq, (5, None))
-        preview = hq.ask("members.lapse", confirm=True, dry_run=True)
+        fr = f.join("fr")
+        hold_lapses(fr)
+        expired = set(fill(fr, (1100, "2031-06-10")))
+        fill(fr, (5, None))
+        preview = fr.ask("members.lapse", confirm=True, dry_run=True)
         listed = {member["id"] for member in preview["members"] if member["name"]}
-        equal((preview["lapsed"], len(listed & expired), having(hq, "lapsed")), (1100, 500, set()))
-        equal(hq.ask("bulk.list")["changes"], [])
-        done = hq.json("members", "lapse", "--confirm")
-        equal(having(hq, "lapsed"), expired)
+        equal((preview["lapsed"], len(listed & expired), having(fr, "lapsed")), (1100, 500, set()))
+        check("wait after a restore" in fr.ctl("members", "lapse")[2], "no reason for the wait")
+        equal(fr.ask("bulk.list")["changes"], [])
+        done = fr.json("members", "lapse", "--confirm")
+        equal(having(fr, "lapsed"), expired)
         equal([(change["bulk"], change["kind"], change["members"])
-               for change in hq.ask("bulk.list")["changes"]], [(done["bulk"], "lapse", 1100)])
-        while hq.ask("bulk.undo", bulk=done["bulk"], time=done["time"])["more"]:
+               for change in fr.ask("bulk.list")["changes"]], [(done["bulk"], "lapse", 1100)])
+        while fr.ask("bulk.undo", bulk=done["bulk"], time=done["time"])["more"]:
             pass
-        equal((hq.json("members", "lapse")["due"], having(hq, "lapsed")), (1100, set()))
+        equal((fr.json("members", "lapse")["due"], having(fr, "lapsed")), (1100, set()))
 
 
 if __name__ == "__main__":
