@@ -5,6 +5,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "proto/members/joining.h"
 #include "proto/members/life.h"
 
 void written_warn(const struct options *options, const json_t *result, const char *id)
@@ -29,8 +30,11 @@ void written_report(const struct options *options, const json_t *result, const c
     written_warn(options, result, id);
 }
 
-void written_show_life(json_t *member)
+void written_show_marks(json_t *member)
 {
+    if (json_object_del(member, JOINING_FIELD) == 0 &&
+        json_has_text(member, "status", "pending"))
+        json_set_text(member, "status", "pending (joins later)");
     if (json_object_del(member, LIFE_FIELD) == 0 && json_text(member, "expires")[0] == '\0')
         json_set_text(member, "expires", LIFE_WORD);
 }

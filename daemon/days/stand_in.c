@@ -6,6 +6,7 @@
 #include "daemon/gate/trail.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
+#include "daemon/own/join_dates.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
@@ -35,6 +36,8 @@ enum status stand_in_includes(const struct stand_in *stand_in,
     if (date_parse(history_text(member->values, "expires"), &expires) &&
         lapse_rule_judge(stand_in->rule, expires) == LAPSE_DUE)
         return NOT_FOUND;
+    if (join_dates_of(member->values) > stand_in->rule.date)
+        return NOT_FOUND;
     if (!stand_in->is_merger)
         return OK;
     const struct trail_stop here = trail_at(stand_in->code, member->id);
@@ -61,12 +64,16 @@ static enum status add_member(void *context, const struct counted_member *member
     member_facts_of(member->values[TIER_FEDERATION], &facts);
     if (status == OK)
         counting_add(&record->claimed, member);
+    struct member_facts on_date = facts;
+
+    on_date.status = status == OK ? MEMBER_ACTIVE : MEMBER_LAPSED;
+    if (join_dates_of(member->values) > adding->stand_in.rule.date && status != OK)
+        on_date.status = MEMBER_PENDING;
     if (adding->stand_in.is_merger) {
-        figures_add(&record->figures, &facts, status == OK);
-    } else if (status == NOT_FOUND) {
+        figures_add(&record->figures, &on_date, status == OK);
+    } else if (on_date.status != facts.status) {
         figures_add(&record->figures, &facts, -1);
-        facts.status = MEMBER_LAPSED;
-        figures_add(&record->figures, &facts, 1);
+        figures_add(&record->figures, &on_date, 1);
         record->tally.epoch = 0;
     }
     return OK;

@@ -6,6 +6,7 @@
 #include "daemon/own/history.h"
 #include "daemon/turn/state.h"
 #include "proto/base/mp_fields.h"
+#include "proto/members/joining.h"
 #include "proto/members/life.h"
 
 /* Read a value that is text, nil or missing.  Return false for any other type. */
@@ -37,6 +38,8 @@ static bool field_holds(struct node *node, struct slice name, struct slice raw,
     (void)read_text(history_field(old, name), &result->found);
     if (life_is(text) && slice_is_text(name, "expires"))
         result->found = life_end(result->found, history_text(old, LIFE_FIELD));
+    if (slice_is_text(name, "status") && member_status_of(text) == MEMBER_ACTIVE)
+        result->found = joining_listed_status(result->found, history_text(old, JOINING_FIELD));
     result->conflict = !slice_equal(result->found, text);
     return !result->conflict || fields_refuse(result, REFUSAL("conflict"), REFUSED, name,
                                               "does not have the expected value");

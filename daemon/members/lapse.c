@@ -2,8 +2,9 @@
 /* lapse.c - Mark this chapter's active members as lapsed once their `expires` date has passed.
  *
  * A job reads the members once, and lapses those that the rule (lapse_rule.h) or the operator
- * allows.  It also takes back the lapses that a wrong clock has made (early_lapses.h).  Between
- * jobs, the figures for `status` come from a survey (own/lapse_survey.h). */
+ * allows.  It also takes back the lapses that a wrong clock has made (early_lapses.h), and
+ * follows the join dates (own/join_dates.h).  Between jobs, the figures for `status` come from a
+ * survey (own/lapse_survey.h). */
 #include "daemon/members/lapse.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"
@@ -12,6 +13,8 @@
 #include "daemon/members/imports.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/history.h"
+#include "daemon/own/join_dates.h"
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/provisional.h"
 #include "daemon/records/calendar.h"
@@ -31,6 +34,7 @@
 #include "proto/base/date.h"
 #include "proto/members/day.h"
 #include "proto/members/guard.h"
+#include "proto/members/joining.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -70,6 +74,8 @@ enum action {
     ACTION_LAPSE,
     ACTION_FOLLOW_HQ, /* only HQ's record ends this membership */
     ACTION_TAKE_BACK,
+    ACTION_BEGIN, /* the join date has come */
+    ACTION_WAIT,  /* the join date has not come */
 };
 
 struct due_members {
@@ -114,23 +120,60 @@ static enum status judge_inactive(struct node *node, struct lapse_job *job,
     return OK;
 }
 
+/* A node that was off may find that the whole membership has passed. */
+static enum status judge_beginning(struct store_txn *txn, struct lapse_job *job,
+                                   const struct change *row, struct due_members *due)
+{
+    struct slice values[TIERS_ALL];
+    const enum status status = store_get_values(txn, row, values);
+
+    if (status != OK)
+        return status;
+    const enum lapse_verdict verdict =
+        lapse_rule_judge(job->rule, history_date(values, "expires", LAPSE_NEVER));
+
+    job->result.in_grace += verdict == LAPSE_IN_GRACE;
+    job->result.due += verdict == LAPSE_DUE || verdict == LAPSE_WAITS;
+    add_due(due, row, verdict == LAPSE_DUE ? ACTION_LAPSE : ACTION_BEGIN);
+    return OK;
+}
+
+static enum status judge_row(struct node *node, struct lapse_job *job, struct store_txn *txn,
+                             const struct change *row, struct due_members *due)
+{
+    enum join_step step = JOIN_NOTHING;
+    enum status status;
+    int32_t expires;
+
+    if (job->cause != CAUSE_DRY_RUN &&
+        (status = join_dates_judge(txn, row, job->rule.date, job->cause == CAUSE_COUNT,
+                                   &step)) != OK)
+        return status;
+    if (step == JOIN_BEGINS)
+        return judge_beginning(txn, job, row, due);
+    if (step == JOIN_WAITS) {
+        add_due(due, row, ACTION_WAIT);
+        return OK;
+    }
+    if (!lapse_survey_expiry(txn, row, &expires))
+        return judge_inactive(node, job, row, due);
+    judge_active(node, job, row, expires, due);
+    return OK;
+}
+
 /* Scan up to ROWS_PER_SLICE of this node's rows, and add the members who must change to `due`.
  * Sets `*out_more` if rows remain. */
 static enum status scan_slice(struct node *node, struct lapse_job *job, struct due_members *due,
                               bool *out_more)
 {
     CLEANUP(member_scan_close) struct member_scan scan = member_scan_own(node, TIERS_BOTH);
-    int32_t expires;
 
     *out_more = false;
     if (turn_read(node) == NULL)
         return node->turn->error;
     member_scan_limit(&scan, &job->reached, job->last, ROWS_PER_SLICE);
     while (due->count < LAPSES_PER_SLICE && member_scan_next(&scan))
-        if (lapse_survey_expiry(scan.txn, &scan.row, &expires))
-            judge_active(node, job, &scan.row, expires, due);
-        else
-            scan.status = judge_inactive(node, job, &scan.row, due);
+        scan.status = judge_row(node, job, scan.txn, &scan.row, due);
     *out_more = member_scan_result(&scan) == AGAIN;
     return *out_more ? OK : member_scan_result(&scan);
 }
@@ -181,12 +224,15 @@ static enum status set_status(struct node *node, struct import *bulk, struct wri
                               const uint8_t id[ID_SIZE], const char *member_status,
                               const char *who, struct write_result *out_result)
 {
-    uint8_t fields[32];
+    const bool waits = member_status != NULL && strcmp(member_status, "pending") == 0;
+    uint8_t fields[64];
     struct mp_writer writer;
     enum status status;
 
     mp_writer_init(&writer, fields, sizeof fields);
-    mp_write_map(&writer, member_status != NULL);
+    mp_write_map(&writer, (size_t)(member_status != NULL) + waits);
+    if (waits)
+        mp_write_key_text(&writer, JOINING_FIELD, "yes");
     if (member_status != NULL)
         mp_write_key_text(&writer, "status", member_status);
     ASSERT(writer.status == OK);
@@ -239,6 +285,20 @@ static enum status repeat_daily_job(struct node *node)
 {
     node->lapse->applied = 0;
     return store_delete_meta(&node->turn->txn, META_LAPSE_DAY);
+}
+
+/* A count may be for a past date, so the daily job must then look at the member again. */
+static enum status follow_join_date(struct node *node, struct lapse_job *job,
+                                    const uint8_t id[ID_SIZE], bool waits)
+{
+    const enum status status =
+        set_status(node, NULL, (struct write_op){ 0 }, id, waits ? "pending" : "active",
+                   job->who, &(struct write_result){ 0 });
+
+    if (status != OK || job->cause != CAUSE_COUNT)
+        return status;
+    node->pending_work->lapses_recovered = true;
+    return turn_check(node, repeat_daily_job(node));
 }
 
 enum status lapse_take_back(struct node *node, const struct provisional *lapse, const char *who)
@@ -317,6 +377,8 @@ static enum status lapse_all(struct node *node, struct lapse_job *job,
             status = lapse_one(node, job, bulk.number != 0 ? &bulk : NULL, due->ids[i]);
         else if (due->actions[i] == ACTION_TAKE_BACK)
             status = take_back_one(node, job, due->ids[i]);
+        else if (due->actions[i] == ACTION_BEGIN || due->actions[i] == ACTION_WAIT)
+            status = follow_join_date(node, job, due->ids[i], due->actions[i] == ACTION_WAIT);
         else
             status = set_status(node, NULL, (struct write_op){ 0 }, due->ids[i], NULL, job->who,
                                 &(struct write_result){ 0 });

@@ -3,6 +3,7 @@
 #include "daemon/own/lapse_survey.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
+#include "daemon/own/join_dates.h"
 #include "daemon/records/member_scan.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -10,6 +11,7 @@
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 #include "proto/members/application.h"
+#include "proto/members/joining.h"
 
 #include <stdlib.h>
 
@@ -103,11 +105,42 @@ static enum status count(struct lapse_survey *survey, int32_t expires, int sign)
     return OK;
 }
 
+static enum status count_join(struct lapse_survey *survey, struct store_txn *txn,
+                              const struct change *row)
+{
+    struct slice values[TIERS_ALL];
+    enum status status;
+
+    if (row->type != RECORD_MEMBER || !joining_waits(row->value[TIER_FEDERATION]))
+        return OK;
+    if ((status = store_get_values(txn, row, values)) == OK)
+        survey->unlikely_joins += join_dates_is_unlikely(values, survey->rule.date);
+    return status;
+}
+
+/* Take out the row before the edit, and add it as it is now. */
+static enum status count_edited_join(struct node *node, const struct change *row, bool counted)
+{
+    const struct write_scratch *scratch = &node->batch->scratch;
+    struct lapse_survey *survey = node->lapse_survey;
+
+    if (counted)
+        survey->unlikely_joins -= join_dates_is_unlikely(scratch->old, survey->rule.date);
+    if (row != NULL)
+        return count_join(survey, &node->turn->txn, row);
+    const struct slice values[] = { scratch->old[TIER_FEDERATION], scratch->old[TIER_HQ],
+                                    fields_value(scratch, TIER_CHAPTER) };
+
+    survey->unlikely_joins += counted && join_dates_is_unlikely(values, survey->rule.date);
+    return OK;
+}
+
 void lapse_survey_stop(struct lapse_survey *survey)
 {
     free(survey->groups);
     survey->groups = NULL;
     survey->group_count = survey->capacity = 0;
+    survey->unlikely_joins = 0;
     survey->phase = SURVEY_OFF;
     survey->changed = false;
 }
@@ -138,6 +171,8 @@ static enum status read_slice(struct node *node, struct lapse_survey *survey)
     while (member_scan_next(&scan))
         if (lapse_survey_expiry(scan.txn, &scan.row, &expires))
             scan.status = count(survey, expires, 1);
+        else
+            scan.status = count_join(survey, scan.txn, &scan.row);
     return member_scan_result(&scan);
 }
 
@@ -159,8 +194,11 @@ static enum status count_edit(struct node *node, const struct change *row)
     struct lapse_survey *survey = node->lapse_survey;
     const bool counted = scratch->exists && (scratch->old_seq <= survey->reached ||
                                              scratch->old_seq > survey->last);
+    const enum status status = count_edited_join(node, row, counted);
     int32_t expires;
 
+    if (status != OK)
+        return status;
     if (counted && old_expiry(scratch, scratch->old[TIER_CHAPTER], &expires) &&
         count(survey, expires, -1) != OK)
         return NO_MEMORY;

@@ -23,8 +23,9 @@ struct lapse_survey {
     struct lapse_rule rule;     /* of the day on which the survey began */
     struct lapse_group *groups; /* several may have the same date */
     size_t group_count, capacity;
-    bool changed;     /* the figures for `status` must be computed again */
-    uint64_t reached; /* the rows after this one, up to `last`, are not yet counted */
+    uint64_t unlikely_joins; /* members whose join date is probably mistyped (join_dates.h) */
+    bool changed;            /* the figures for `status` must be computed again */
+    uint64_t reached;        /* the rows after this one, up to `last`, are not yet counted */
     uint64_t last;
     /* The state of this node's feed that the counts reflect. */
     uint64_t seq;

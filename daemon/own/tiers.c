@@ -7,6 +7,7 @@
 #include "daemon/turn/turn.h"
 #include "proto/members/classes.h"
 #include "proto/members/death.h"
+#include "proto/members/joining.h"
 #include "proto/members/layers.h"
 #include "proto/members/life.h"
 #include "proto/members/person.h"
@@ -99,6 +100,8 @@ enum tier tiers_of_value(const struct tier_config *tier_config, struct slice fie
     /* The mark stands for an end date, and must outlast a lost disk or a merger like one. */
     if (slice_is_text(field, LIFE_FIELD))
         field = slice_of_text("expires");
+    if (slice_is_text(field, JOINING_FIELD))
+        field = slice_of_text("status");
     for (size_t i = 0; with_address && i < tier_config->count; i++)
         with_address = !slice_is_text(field, tier_config->choices[i].field);
     return tiers_of_field(tier_config, with_address ? slice_of_text("email") : field,

@@ -249,9 +249,9 @@ def test_expires_before_and_transfers():
 
 def test_warnings():
     with Dated() as f:
-        _, out, error = f.hq.ctl("members", "add", "name=Odile", "joined=2031-06-21")
-        check('"joined"' in error and "is counted" in flat(error), error)
-        check(f.hq.ask("counts")["memberships"] == 1, "she counts")
+        _, out, error = f.hq.ctl("members", "add", "name=Odile", "joined=2031-06-22")
+        check('"joined"' in error and "not counted" in flat(error), error)
+        check(f.hq.ask("counts")["memberships"] == 0, "she counts")
         check(f.hq.ctl("members", "edit", out.split()[1], "joined=" + TODAY)[2] == "", "today")
         later = {"op": "put", "fields": {"name": "Later", "joined": FUTURE}}
         _, out, error = f.hq.ctl("members", "apply", "-", stdin=json.dumps(later))

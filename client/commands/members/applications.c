@@ -16,6 +16,7 @@
 #include "client/output/report.h"
 #include "client/session/list.h"
 #include "proto/members/application.h"
+#include "proto/members/joining.h"
 
 /* --- the list ----------------------------------------------------------------------------- */
 
@@ -108,6 +109,8 @@ static void add_pending(struct waiting *waiting, struct slice member)
     const struct slice name = mp_map_text(member, "name");
     char id[UUID_TEXT_SIZE];
 
+    if (joining_waits(member))
+        return;
     (void)slice_copy_text(mp_map_text(member, "id"), id, sizeof id);
 
     const bool is_known = tags.size != 0 && memmem(tags.data, tags.size, KNOWN_ADDRESS_TAG,

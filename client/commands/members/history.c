@@ -12,6 +12,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "proto/members/joining.h"
 #include "proto/members/life.h"
 
 #define NODE_TEXT_SIZE (NAME_SIZE_MAX + CODE_SIZE + 8)
@@ -184,6 +185,8 @@ static void print_current(const json_t *report)
                 print_line("  %s:", tiers[tier].audience);
             if (json_has_text(field, "field", LIFE_FIELD))
                 print_line("    member for life");
+            else if (json_has_text(field, "field", JOINING_FIELD))
+                print_line("    becomes active on the join date");
             else
                 print_field("    ", json_text(field, "field"), json_object_get(field, "value"));
         }
@@ -209,6 +212,10 @@ static void print_difference(const json_t *field)
         print_line("    %s", json_is_null(json_object_get(field, "after"))
                                  ? "no longer a member for life"
                                  : "became a member for life");
+    else if (strcmp(name, JOINING_FIELD) == 0)
+        print_line("    %s", json_is_null(json_object_get(field, "after"))
+                                 ? "no longer waits for the join date"
+                                 : "waits for the join date");
     else if (json_is_null(json_object_get(field, "before")))
         print_line("    %s: set to \"%s\"", name, after);
     else if (json_is_null(json_object_get(field, "after")))

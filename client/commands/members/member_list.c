@@ -245,7 +245,7 @@ static enum status show_member(struct member_list *list, struct slice packed)
         return OK;
     if (list->table != NULL) {
         if (list->for_people)
-            written_show_life(member);
+            written_show_marks(member);
         table_row_of(list->table, member);
         return OK;
     }

@@ -60,7 +60,7 @@ static enum exit_code run_members_show(struct session *session, struct arguments
     if ((code = get_member(session, arguments.words[0], &member)) != EXIT_OK)
         return code;
     if (options->form == OUTPUT_TEXT)
-        written_show_life(member);
+        written_show_marks(member);
     return table_print_object(options, member_order, member);
 }
 

@@ -23,7 +23,7 @@ static enum exit_code print_fields(const struct options *options, const json_t *
     json_t *value;
 
     for (size_t i = 1; i < COLUMN_COUNT && options->form == OUTPUT_TEXT; i++)
-        written_show_life(json_object_get(reply, columns[i].key));
+        written_show_marks(json_object_get(reply, columns[i].key));
     json_object_foreach(json_object_get(reply, "merged"), field, value)
     {
         table_row(table);

@@ -200,6 +200,10 @@ static struct facts facts_of(const struct import *import, uint64_t line,
         status = value_after(import, member, import->columns.status, "status");
     if (status.size > 0)
         facts.status = (uint16_t)member_status_of(status);
+    if (facts.status == MEMBER_ACTIVE && import->columns.joined != COLUMN_NONE &&
+        statuses_joins_later(&import->plan.statuses,
+                             value_after(import, member, import->columns.joined, "joined")))
+        facts.status = MEMBER_PENDING;
     if (country.size == 2 && is_letter(country.data[0]) && is_letter(country.data[1]))
         facts.country = (uint16_t)(1 + (country.data[0] - 'A') * 26 + (country.data[1] - 'A'));
     facts.no_mail = mail_is_refused(value_after(import, member, preview->mail, "mail"));

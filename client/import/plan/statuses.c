@@ -29,6 +29,8 @@ bool statuses_read(struct slice reply, struct statuses *out_statuses)
 
     if (!date_parse(mp_map_text(reply, "today"), &out_statuses->today))
         out_statuses->today = 0;
+    if (!date_parse(mp_map_text(reply, "joined_max"), &out_statuses->joined_max))
+        out_statuses->joined_max = 0;
     mp_reader_init(&reader, mp_map_get(reply, "cases"));
     out_statuses->count = mp_read_array(&reader, STATUSES_CASES_MAX);
     for (size_t i = 0; i < out_statuses->count; i++)
@@ -49,6 +51,14 @@ enum member_status statuses_find(const struct statuses *statuses, struct status_
             return known->status;
     }
     return MEMBER_NONE;
+}
+
+bool statuses_joins_later(const struct statuses *statuses, struct slice joined)
+{
+    int32_t date;
+
+    return statuses->joined_max != 0 && date_parse(joined, &date) &&
+           date > statuses->joined_max;
 }
 
 struct merge_dates statuses_dates(const struct statuses *statuses)

@@ -20,7 +20,8 @@ struct status_row {
 
 /* A zeroed struct has no cases. */
 struct statuses {
-    int32_t today; /* the daemon's date; 0 if it is unknown */
+    int32_t today;      /* the daemon's date; 0 if it is unknown */
+    int32_t joined_max; /* a member with a later join date waits for it; 0 if it is unknown */
     size_t count;
     struct status_case {
         struct status_row row;
@@ -34,6 +35,8 @@ bool statuses_read(struct slice reply, struct statuses *out_statuses);
 /* Return the status that the expiry date brings about, or NONE if the date has no effect. */
 enum member_status statuses_find(const struct statuses *statuses, struct status_row row,
                                  int32_t expires);
+/* Check whether an active member with this join date is stored as pending. */
+bool statuses_joins_later(const struct statuses *statuses, struct slice joined);
 /* Return the dates by which the daemon judges a term, as its cases show them. */
 struct merge_dates statuses_dates(const struct statuses *statuses);
 

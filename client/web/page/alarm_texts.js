@@ -132,6 +132,8 @@ const reminders = {
     "lapses-foreseen": (count) => n_("{count} membership expires before the count on {date}, and will not be counted. Renew it if it has been paid.",
                                      "{count} memberships expire before the count on {date}, and will not be counted. Renew those that have been paid.", count),
     "grace-unset": _("Choose a grace period for the federation. Until you do, members lapse on the day after their end date."),
+    "joins-far-ahead": (count) => n_("{count} member has a join date that is over a year ahead, and is not counted until then. Check the year.",
+                                     "{count} members have a join date that is over a year ahead, and are not counted until then. Check the year.", count),
     "removals-refused": _("An unusually large number of removals was stopped. If you intended them, remove those members again and confirm."),
     "term-ended": _("{name}: the term of office ended on {date}. Enter the successor."),
     "term-ending": _("{name}: the term of office ends on {date}. Enter the successor."),

@@ -25,6 +25,7 @@ const links = [
     [["lapses-foreseen", "year-offered", "year-suggested"], "#/settings", _("Set the membership year")],
     [["grace-unset"], "#/settings", _("Choose a grace period")],
     [["applicants-in-review"], "#/members?status=pending", _("Show applicants")],
+    [["joins-far-ahead"], "#/members?status=pending", _("Show these members")],
     [["rows-in-review"], "#/review", _("Review the waiting rows")],
     [["amounts-lost"], "#/funding", _("Show funding")],
 ];

@@ -16,8 +16,9 @@ const addDays = (day, days) => new Date(Date.parse(day) + days * 86400000).toISO
 /* The applicants at headquarters are those of all chapters.  The other tasks are the node's own. */
 export async function drawTasks(page) {
     const find = (filter) => askComplete("members.find", { ...filter, limit: 0 }, page.signal);
-    const [{ found: pending, today }, { waiting, offered, refused, twice }, year] = await Promise.all([
+    const [{ found: allPending, joining = 0, today }, { waiting, offered, refused, twice }, year] = await Promise.all([
         find({ status: "pending", chapter: page.isHq ? undefined : page.chapter }), ask("transfers.count"), ask("members.year")]);
+    const pending = allPending - joining;
     const unpaid = async (status, { from, to }, textOf) => {
         const { found } = await find({ status, expires_from: from, expires_to: to, chapter: page.chapter, renews_here: true });
 
@@ -35,6 +36,7 @@ export async function drawTasks(page) {
         year.ends && find({ undated: true, chapter: page.chapter }).then(({ found }) =>
             link(found, n_("{count} has no end date", "{count} have no end date", found), "#/members?undated=yes")),
         link(pending, n_("{count} applicant", "{count} applicants", pending), "#/members?status=pending"),
+        link(joining, n_("{count} joins later", "{count} join later", joining), "#/members?status=pending"),
         link(transfers, n_("{count} open transfer", "{count} open transfers", transfers), "#/transfers"),
         year.suggested_ends && !page.readOnly && el("a", { href: "#/settings" }, _("Set the membership year")),
     ])).filter(Boolean);

@@ -66,6 +66,7 @@ struct search {
     bool complete;
     uint64_t found;
     uint64_t active;  /* active members among those found */
+    uint64_t joining; /* those found who are pending only until their join date */
     uint64_t counted; /* those of them who are members by the rule of "counts" */
     uint64_t overdue; /* those of the counted whose end date has passed */
     struct search_order order;
@@ -325,6 +326,7 @@ static enum status scan_feed(struct search *search, uint32_t index)
             !revoked_filter_passes(&search->revoked, search->request->node, feed, entry->id))
             continue;
         search->found++;
+        search->joining += entry->joins_later;
         search->active +=
             entry->status == MEMBER_ACTIVE && (search->revoked.named || !feed->replica.revoked);
         if (entry->status == MEMBER_ACTIVE && is_counted(search, as, entry->hq_link)) {
@@ -445,6 +447,8 @@ static enum status write_answer(struct search *search, struct mp_writer *writer)
         listing_write(writer, "ids", &page);
     if (lacks_changes(search))
         mp_write_key_bool(writer, "incomplete", true);
+    if (search->joining != 0)
+        mp_write_key_uint(writer, "joining", search->joining);
     if (notes.count != 0)
         listing_write(writer, "link_notes", &notes);
     if (!search->brief)

@@ -10,6 +10,7 @@
 #include "proto/base/text_key.h"
 #include "proto/base/words.h"
 #include "proto/members/application.h"
+#include "proto/members/joining.h"
 
 #include <inttypes.h>
 #include <sodium.h>
@@ -194,6 +195,7 @@ static void read_facts(const struct record_view *member, struct search_entry *en
     memcpy(entry->id, member->change->id, ID_SIZE);
     entry->link_note = (uint8_t)record_view_link_note(member);
     entry->undated = (uint8_t)undated_filter_judge(member);
+    entry->joins_later = joining_waits(member->change->value[TIER_FEDERATION]);
     entry->hq_link =
         (uint8_t)hq_link_of(mp_map_text(member->change->value[TIER_FEDERATION], HQ_LINK_FIELD));
     if (record_view_text(member, "status", &text))

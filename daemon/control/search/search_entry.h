@@ -29,6 +29,7 @@ struct search_entry {
     uint8_t link_note;                /* enum link_note */
     uint8_t undated;                  /* enum undated */
     uint8_t hq_link;                  /* enum hq_link */
+    bool joins_later;                 /* pending only until the join date */
     char country[2];                  /* "\0\0" if there is none */
     char class_name[CLASS_NAME_SIZE]; /* from tier hq; it may not be a declared class */
     char text[]; /* search_text_of(), the last name's key, the values and the tags */
