@@ -78,6 +78,7 @@ void daily_turn(struct node *node)
     if (now < node->daily->at_ms && !has_missed_midnight(node))
         return;
     if ((today = today_trusted(node)) == 0) {
+        node->daily->lapses_waiting = true;
         node->daily->at_ms = now + DOUBT_RETRY_MS;
         return;
     }

@@ -3,6 +3,7 @@
 #include "daemon/audit/member_checks.h"
 #include "daemon/audit/items.h"
 #include "daemon/gate/member_index.h"
+#include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/feeds.h"
@@ -129,10 +130,10 @@ void member_checks_read_history(struct node *node, const struct store_history_en
         !history_read(stored->value, &entry))
         return;
     if (import_mark_read(&entry, &mark)) {
-        if (stored->number == pass->lapse_entry + 1)
-            suspect->by_undo = is_undo(&node->turn->txn, &mark);
+        if (stored->number == pass->lapse_entry + 1 && is_undo(&node->turn->txn, &mark))
+            suspect->lapsed_by = AUDIT_BY_UNDO;
     } else if (history_holds_member(&entry) && !is_lapsed(entry.before)) {
-        suspect->by_undo = false;
+        suspect->lapsed_by = authors_name_lapses(entry.who) ? AUDIT_BY_DAEMON : AUDIT_BY_OTHER;
         pass->lapse_entry = stored->number;
     }
 }
@@ -157,8 +158,7 @@ static void judge_number(struct node *node, struct audit_item suspect,
         items_index(node->audit, numbers, key, suspect.id);
 }
 
-/* A clock that was ahead leaves a time of change after the expiry date, which HQ can see too.
- * The daemon takes back its own lapses (members/early_lapses.h), so those of edits remain. */
+/* A clock that was ahead leaves a time of change after the expiry date, which HQ can see too. */
 static void judge_lapse(struct node *node, struct audit_item suspect,
                         const struct change *member, int32_t expires)
 {
@@ -167,7 +167,9 @@ static void judge_lapse(struct node *node, struct audit_item suspect,
     if (member->seq != suspect.seq) /* a person may have set the status since the scan */
         pending_work_audit(node, suspect.feed);
     (void)mp_map_get_uint(member->value[TIER_FEDERATION], "updated", &updated_s);
-    if (!suspect.by_undo && (int64_t)(updated_s / DATE_SECONDS) <= expires)
+    if (suspect.lapsed_by == AUDIT_BY_DAEMON) /* members/early_lapses.h repairs these */
+        return;
+    if (suspect.lapsed_by != AUDIT_BY_UNDO && (int64_t)(updated_s / DATE_SECONDS) <= expires)
         return;
     suspect.miscounted = true;
     if (today_doubt(node) == TODAY_TRUSTED || today_doubt(node) == TODAY_UNCONFIRMED)

@@ -20,6 +20,9 @@ enum audit_rule {
     AUDIT_RULES
 };
 
+/* Who lapsed a suspect, as far as this node's history tells. */
+enum audit_author { AUDIT_BY_OTHER, AUDIT_BY_UNDO, AUDIT_BY_DAEMON };
+
 /* A member or a transfer that breaks a rule (a finding), or that might (a suspect). */
 struct audit_item {
     enum audit_rule rule;
@@ -29,8 +32,8 @@ struct audit_item {
     uint8_t other[ID_SIZE]; /* the second record of a duplicate */
     uint64_t seq;           /* of the member when the feed was scanned */
     bool miscounted;        /* a finding that makes the number of active members wrong */
-    bool by_undo;           /* a lapsed suspect whom an undo has lapsed */
-    bool relisted;          /* a suspect who resembles the former member `other` (audit.c) */
+    enum audit_author lapsed_by;
+    bool relisted; /* a suspect who resembles the former member `other` (audit.c) */
 };
 
 struct audit_list {
