@@ -6,6 +6,7 @@
 #include "daemon/days/collect.h"
 #include "daemon/days/compare.h"
 #include "daemon/days/counted_lists.h"
+#include "daemon/days/home_notes.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/mergers.h"
 #include "daemon/days/rolls.h"
@@ -161,8 +162,8 @@ static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
     return status;
 }
 
-/* HQ: Note whom a feed's tally counts.  Its own feed has the opening, which a restored HQ may get
- * after the tallies. */
+/* HQ: Note whom a feed's tally counts.  Its own feed has the opening, which a restored HQ may
+ * get after the tallies. */
 static enum status note_counted(struct node *node, int32_t date, const char *origin,
                                 uint64_t *work)
 {
@@ -175,7 +176,8 @@ static enum status note_counted(struct node *node, int32_t date, const char *ori
     for (size_t i = 0; i < held.day.result.count && status == OK; i++)
         if (i == index || strcmp(origin, "hq") == 0)
             status = mergers_follow(node, &held.day, i);
-    return status;
+    return status == OK && *work < WORK_MAX ? home_notes_follow(node, &held.day, index, work)
+                                            : status;
 }
 
 static enum status collect_feed(struct node *node, uint32_t feed, uint64_t *work)

@@ -180,15 +180,8 @@ static void add_entry(struct making *making, struct counted_entry entry,
     mp_write_raw(&making->entries, slice_of(&entry, sizeof entry));
     if (!making->has_homes)
         return;
-    const uint32_t feed =
-        member != NULL ? counting_home(member, making->terms->paid_up) : NO_PEER;
-
-    if (feed != NO_PEER)
-        memcpy(home.home, making->node->feeds->list[feed]->stored.origin, CODE_SIZE);
-    if (member != NULL && member->doubted_in != NULL) {
-        home.doubt = (uint8_t)member->doubt;
-        memcpy(home.doubted_in, member->doubted_in, CODE_SIZE);
-    }
+    if (member != NULL && member->home != NULL)
+        memcpy(home.home, member->home, CODE_SIZE);
     mp_write_raw(&making->homes, slice_of(&home, sizeof home));
 }
 
@@ -251,7 +244,7 @@ static enum status add_present(void *context, const struct counted_member *membe
         entry.flags |= ENTRY_PAST_GRACE;
     if (member->home_has_end)
         entry.flags &= (uint8_t)~ENTRY_UNDATED;
-    if (strcmp(making->record->tally.code, "hq") == 0 && member->home == NO_PEER)
+    if (strcmp(making->record->tally.code, "hq") == 0 && member->home == NULL)
         entry.flags |= ENTRY_UNBILLED;
     if (member->seq <= making->record->tally.seq) {
         add_entry(making, entry, member);
@@ -321,11 +314,13 @@ static enum status make(struct node *node, const struct day_terms *terms, uint32
                              .stand_in = by_hq ? &stand_in : NULL,
                              .has_homes = record->shares.exists && feed == node->feeds->own };
     const struct tally *tally = &record->tally;
+    /* The draft's list gets its homes from home_notes.c.  A restore may have lost those
+     * notes. */
+    const bool finds_homes = making.has_homes && occasion == FOR_TALLY;
     const struct counting counting = { .feed = feed,
                                        .date = tally->date,
-                                       .homes_on = making.has_homes ? tally->date : 0,
-                                       .finds_doubts =
-                                           making.has_homes && occasion == WITH_DRAFT };
+                                       .homes_on = finds_homes ? tally->date : 0,
+                                       .paid_up = terms->paid_up };
     struct counted_list opening;
     struct ledger_entry hqs;
     char name[META_NAME_SIZE];
@@ -418,6 +413,17 @@ enum status counted_lists_make_own(struct node *node, const struct day_terms *te
                        slice_of(record->salt, SALT_SIZE));
 
     return status == OK ? make(node, terms, node->feeds->own, record, WITH_DRAFT, &work)
+                        : status;
+}
+
+enum status counted_lists_replace_own(struct node *node, int32_t date,
+                                      const struct mp_writer *entries,
+                                      const struct mp_writer *homes)
+{
+    char name[META_NAME_SIZE];
+    const enum status status = put_list(node, name_of_own(date, OWN_HOMES, name), homes);
+
+    return status == OK ? put_list(node, name_of_own(date, OWN_ENTRIES, name), entries)
                         : status;
 }
 

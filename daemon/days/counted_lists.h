@@ -31,7 +31,7 @@ struct counted_entry {
 /* What HQ found at the chapters about one of its own members, in the stored layout. */
 struct counted_home {
     char home[CODE_SIZE];       /* the chapter in whose share the member is, or "" */
-    char doubted_in[CODE_SIZE]; /* as in struct counted_member */
+    char doubted_in[CODE_SIZE]; /* the chapter that the doubt is about, or "" */
     uint8_t doubt;              /* enum doubt */
 };
 
@@ -47,9 +47,13 @@ struct counted_list {
  * Adds the rows that were read to `*work`. */
 enum status counted_lists_make(struct node *node, const struct day *day, size_t index,
                                uint64_t *work) MUST_CHECK;
-/* HQ: Make its own list together with its draft, so that the homes are those of the shares. */
+/* HQ: Make its own list together with its draft.  home_notes.c fills in the homes. */
 enum status counted_lists_make_own(struct node *node, const struct day_terms *terms,
                                    const struct tally_record *record) MUST_CHECK;
+/* Replace the entries of that list and their homes. */
+enum status counted_lists_replace_own(struct node *node, int32_t date,
+                                      const struct mp_writer *entries,
+                                      const struct mp_writer *homes) MUST_CHECK;
 /* Delete that list if the draft is not used.  The turn must already be writing. */
 enum status counted_lists_forget_own(struct node *node, int32_t date) MUST_CHECK;
 /* Get the list for a tally.  It is empty if there is none. */

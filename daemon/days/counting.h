@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* counting.h - Decide who counts, who votes and which chapter is billed (R23.32).
  *
- * Tallies, rolls, shares, estimates of dues and membership checks all ask here.  The rows are
+ * Tallies, rolls, estimates of dues and membership checks all ask here.  The rows are
  * read in one turn, so that the result fits the member counters. */
 #ifndef CHAPTERD_DAYS_COUNTING_H
 #define CHAPTERD_DAYS_COUNTING_H
@@ -18,7 +18,7 @@ struct counting {
     /* For HQ's own feed: find the homes among the chapters' members as they are on this day,
      * which is `date` except in an estimate.  0: find no homes. */
     int32_t homes_on;
-    bool finds_doubts; /* this needs `homes_on` */
+    bool paid_up; /* this needs `homes_on` */
 };
 
 /* Why somebody should look at a counted member.  The values are stored. */
@@ -44,15 +44,9 @@ struct counted_member {
     bool expired;    /* this node holds an end date, and it is before the count date */
     bool past_grace; /* so is the end of the grace period */
     /* The rest needs `homes_on`. */
-    uint32_t home;       /* the feed that is billed, or NO_PEER */
-    uint32_t paid_home;  /* the same among the chapters whose own fee is paid */
+    const char *home;    /* the chapter in whose share the person is, or NULL */
     bool home_has_end;   /* the member at home has an end date, or is one for life */
     const char *also_in; /* a chapter that counts the person too, or NULL */
-    /* The rest needs `finds_doubts`. */
-    enum doubt doubt;
-    /* The code of the chapter that the doubt is about.  With DOUBT_NONE, that of a chapter
-     * whose answer to a new application would give the person a home, or NULL. */
-    const char *doubted_in;
 };
 
 typedef enum status counting_visit(void *context, const struct counted_member *member);
@@ -70,8 +64,6 @@ bool counting_has_end(const struct slice values[TIERS_ALL]);
 /* Check whether a row stands for an active member.  At HQ, its record decides for a linked
  * row. */
 bool counting_is_member(struct node *node, const struct change *row);
-/* Return the feed in whose share the member is, or NO_PEER. */
-uint32_t counting_home(const struct counted_member *member, bool paid_up);
 void counting_add(struct breakdown *breakdown, const struct counted_member *member);
 /* Add the declared classes to those that have no vote on a date.  Return false if they are more
  * than a breakdown can hold. */
@@ -86,10 +78,5 @@ enum status counting_past_grace(struct node *node, uint32_t feed,
  * a share. */
 enum status counting_estimate(struct node *node, uint32_t feed, const struct day_terms *terms,
                               struct breakdown *out) MUST_CHECK;
-/* HQ: Count its own feed by class, and encode the shares.  `out_shares` starts as zeros, and
- * the caller frees it. */
-enum status counting_with_shares(struct node *node, const struct day_terms *terms,
-                                 int32_t homes_on, struct breakdown *out,
-                                 struct mp_writer *out_shares) MUST_CHECK;
 
 #endif

@@ -7,11 +7,13 @@
 #include "daemon/days/compare.h"
 #include "daemon/days/counted_lists.h"
 #include "daemon/days/counting.h"
+#include "daemon/days/home_notes.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/participants.h"
 #include "daemon/days/publish.h"
 #include "daemon/days/rolls.h"
 #include "daemon/days/shares.h"
+#include "daemon/days/standings.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
 #include "daemon/own/batch.h"
@@ -250,18 +252,12 @@ static enum status add_roll(struct node *node, struct tally_record *record)
 static enum status add_breakdown(struct node *node, const struct day_terms *terms,
                                  struct tally_record *record)
 {
-    CLEANUP(mp_writer_done) struct mp_writer shares = { 0 };
-    enum status status;
+    const enum status status =
+        counting_by_class(node, node->feeds->own, terms, &record->claimed);
 
-    if (!node->self->is_hq || !calendar_of(node)->applications) {
-        status = counting_by_class(node, node->feeds->own, terms, &record->claimed);
+    if (!node->self->is_hq || !calendar_of(node)->applications)
         return status == STORE_DAMAGED ? OK : status;
-    }
-    status = counting_with_shares(node, terms, terms->date, &record->claimed, &shares);
-    if (status != OK)
-        return status;
-    record->shares = shares_id_of(mp_writer_bytes(&shares));
-    return shares_keep(node, mp_writer_bytes(&shares));
+    return status == OK ? home_notes_open(node, terms, record) : status;
 }
 
 enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64_t at_most_s,
@@ -282,6 +278,7 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
         (status = find_moment(node, &record.tally)) != OK ||
         (status = add_breakdown(node, &held.day.result.terms, &record)) != OK ||
         (status = counting_past_grace(node, node->feeds->own, &record)) != OK ||
+        (status = standings_note(node, date)) != OK ||
         (status = counted_lists_make_own(node, &held.day.result.terms, &record)) != OK)
         return status;
     if (record.tally.at > at_most_s)
@@ -311,6 +308,7 @@ enum status draft_sign(struct node *node, int32_t date)
     const char *code = node->self->code;
     uint8_t value[RECORD_SIZE_MAX];
     uint8_t marks[RECORD_SIZE_MAX];
+    uint8_t all_marks[RECORD_SIZE_MAX];
     char name[META_NAME_SIZE];
     struct tally_record record;
     struct mp_writer writer;
@@ -326,8 +324,8 @@ enum status draft_sign(struct node *node, int32_t date)
     if (tally_record_read(draft, &record) != OK ||
         shares_get(node, &record.shares, &shares) != OK)
         return STORE_DAMAGED;
-    const size_t parts = (shares.size + SHARES_PART_SIZE - 1) / SHARES_PART_SIZE;
-    const size_t parts_size = shares.size + parts * SHARES_PART_OVERHEAD;
+    const size_t parts = shares_parts(shares);
+    const size_t parts_size = shares_parts_size(shares);
 
     if ((status = publish_make_room(node, 1 + parts,
                                     parts_size + draft.size + HASH_SIZE + 1)) != OK ||
@@ -342,6 +340,8 @@ enum status draft_sign(struct node *node, int32_t date)
     tally_record_write(&writer, &record, &node->self->identity.sign);
     struct slice for_hq = rolls_mark_voters(node, &record, marks);
 
+    if ((status = standings_add(node, &record.tally, all_marks, &for_hq)) != OK)
+        return status;
     /* A full feed does without the marks.  Each record reserves 64 bytes in tier hq. */
     if (publish_make_room(node, 2 + parts + for_hq.size / 64, 0) != OK)
         for_hq = SLICE_NONE;
@@ -413,6 +413,7 @@ enum status draft_sweep(struct node *node, struct draft_swept *out)
         if ((status = store_delete_meta(&node->turn->txn, name)) != OK ||
             (!is_opened && (status = counted_lists_forget_own(node, date)) != OK) ||
             (status = early_forget(node, date)) != OK ||
+            (status = standings_forget(node, date)) != OK ||
             (fate == FATE_WITHDRAWN && (status = rolls_forget(node, date)) != OK))
             return status;
         out->deleted = true;

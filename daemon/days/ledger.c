@@ -4,6 +4,7 @@
  *   "tally.2027-07-01.fr.a" -> [value of the record (bin), arrival (s), verdict, changed]
  *   "day.2027-07-01"        -> value of the record, once it has a result */
 #include "daemon/days/ledger.h"
+#include "daemon/days/home_notes.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
@@ -193,8 +194,7 @@ static struct shares_id open_shares(struct node *node, int32_t date, struct shar
     struct tally_record current;
     struct store_row row;
 
-    if (node->self->is_hq ||
-        calendar_get_row(node, RECORD_TALLY, "hq", "hq", date, &row) != OK ||
+    if (calendar_get_row(node, RECORD_TALLY, "hq", "hq", date, &row) != OK ||
         tally_record_read(row.value[TIER_FEDERATION], &current) != OK)
         return first;
     return current.shares;
@@ -223,7 +223,11 @@ enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *o
     out->opened_s = opening.record.tally.at;
     if (!out->day.closed) {
         read_chapters(opening.record.chapters, &out->day);
-        out->day.result.shares = open_shares(node, date, opening.record.shares);
+        if (!node->self->is_hq)
+            out->day.result.shares = open_shares(node, date, opening.record.shares);
+        else if ((status = home_notes_shares(node, &opening.record, &out->day.result.shares)) !=
+                 OK)
+            return status;
     }
     read_groups(opening.record.groups, out);
     read_mergers(opening.record.mergers, &out->day);

@@ -69,10 +69,24 @@ static enum status get_tally(struct node *node, const struct day *day, size_t in
                       day->tallies[index].without ? LEDGER_HQ_DRAFT : LEDGER_FIRST, out);
 }
 
-static enum status make_room(struct node *node, const struct day *day)
+/* R23.40: get the shares that HQ has to publish, because they are not those of the opening. */
+static enum status get_new_shares(struct node *node, const struct day *day,
+                                  struct shares_id *out)
 {
-    size_t bytes = size_of(day);
-    size_t records = 1;
+    struct ledger_entry opening;
+    const enum status status =
+        ledger_get(node, day->result.terms.date, "hq", LEDGER_FIRST, &opening);
+
+    *out = day->result.shares;
+    out->exists &=
+        status == OK && memcmp(out->hash, opening.record.shares.hash, HASH_SIZE) != 0;
+    return status;
+}
+
+static enum status make_room(struct node *node, const struct day *day, struct slice shares)
+{
+    size_t bytes = size_of(day) + shares_parts_size(shares);
+    size_t records = 1 + shares_parts(shares);
     uint64_t members = 0;
 
     for (size_t i = 0; i < day->result.count; i++) {
@@ -123,10 +137,16 @@ enum status result_close(struct node *node, struct day *day)
 {
     struct day_result *result = &day->result;
     crypto_hash_sha256_state list;
-    enum status status = make_room(node, day);
+    struct shares_id new_shares;
+    struct slice shares;
+    enum status status = get_new_shares(node, day, &new_shares);
 
+    if (status == OK && (status = shares_get(node, &new_shares, &shares)) == OK)
+        status = make_room(node, day, shares);
     if (status == TOO_LARGE)
         return status;
+    if (status == OK)
+        status = shares_publish(node, &new_shares);
     for (size_t i = 0; i < result->count && status == OK; i++)
         status = mergers_follow(node, day, i);
     crypto_hash_sha256_init(&list);

@@ -3,8 +3,8 @@
  *
  *   "roll.2027-07-01.00000003" -> root of the fourth block (32) || its places (49 each)
  *
- * The signed root covers only the kinds and the tokens.  A checksum on each block (checked.h) also
- * covers the ids, and which places are blank. */
+ * The signed root covers only the kinds and the tokens.  A checksum on each block (checked.h)
+ * also covers the ids, and which places are blank. */
 #include "daemon/days/rolls.h"
 #include "daemon/days/checked.h"
 #include "daemon/days/counting.h"
@@ -97,7 +97,8 @@ enum member_kind roll_place_kind(const struct roll_place *place)
 
 bool roll_place_lacks_vote(const struct roll_place *place)
 {
-    return place->kind == KIND_NONE && place->id[0] == ID_WITHOUT_VOTE;
+    return place->kind == KIND_NONE ? place->id[0] == ID_WITHOUT_VOTE
+                                    : (place->kind & PLACE_EXPIRED) != 0;
 }
 
 static void leaf_of(const struct roll_place *place, uint8_t out[HASH_SIZE])
@@ -278,7 +279,9 @@ static enum status draw(struct node *node, const struct tally_record *record,
     qsort(list, drawing.count, sizeof *list, compare_leaves);
     if (drawing.count != size)
         return STORE_DAMAGED;
-    if (drawing.by_class && !has_same_lines(&drawing.recount, &record->claimed))
+    /* HQ's breakdown also has the end dates at the chapters, for which see rolls_withhold(). */
+    if (drawing.by_class && !record->shares.exists &&
+        !has_same_lines(&drawing.recount, &record->claimed))
         return MISMATCH;
     return OK;
 }
@@ -362,6 +365,33 @@ enum status rolls_leave_voters(struct node *node, const struct tally_record *rec
     return status == NOT_FOUND ? OK : status;
 }
 
+enum status rolls_withhold(struct node *node, int32_t date, const struct id_table *ids)
+{
+    char name[META_NAME_SIZE];
+    struct roll_block block;
+    enum status status = OK;
+
+    for (size_t index = 0;
+         status == OK && (status = read_block(node, name_of(date, index, name), &block)) == OK;
+         index++) {
+        bool changed = false;
+
+        for (size_t i = 0; i < block.count; i++) {
+            struct roll_place *place = &block.places[i];
+
+            if (place->kind == KIND_NONE ||
+                roll_place_lacks_vote(place) == (id_table_next(ids, place->id, NULL) != NULL))
+                continue;
+            place->kind ^= PLACE_EXPIRED;
+            changed = true;
+        }
+        if (changed)
+            status = put_block(node, name, &block);
+    }
+    /* A damaged roll gives no list and no proofs anyway. */
+    return status == NOT_FOUND || status == STORE_DAMAGED ? OK : status;
+}
+
 void roll_mark(const uint8_t id[ID_SIZE], uint8_t out[ID_SIZE])
 {
     crypto_generichash(out, ID_SIZE, id, ID_SIZE, NULL, 0);
@@ -418,7 +448,8 @@ struct slice rolls_mark_voters(struct node *node, const struct tally_record *rec
 struct reading {
     const uint8_t *id;     /* whose proof to build, or NULL */
     struct roll_line line; /* its number is 0 until that member is found */
-    uint64_t voters, erased;
+    uint64_t voters;       /* including those whose vote is withheld */
+    uint64_t erased;
 };
 
 /* Recompute the block's root, and build the proof up to it if the member is in this block. */
@@ -438,7 +469,8 @@ static enum status check_block(const struct roll_block *block, size_t index,
             continue;
         }
         reading->voters++;
-        if (reading->id == NULL || memcmp(place->id, reading->id, ID_SIZE) != 0)
+        if (reading->id == NULL || roll_place_lacks_vote(place) ||
+            memcmp(place->id, reading->id, ID_SIZE) != 0)
             continue;
         at = i;
         line = &reading->line;
@@ -475,16 +507,20 @@ static enum status check_root(struct node *node, const struct tally *tally,
 }
 
 /* The root does not say who may vote.  A member who was erased before the tally was signed may
- * or may not have had a vote. */
+ * or may not have had a vote.  HQ keeps the tokens that a chapter's tally may yet release. */
 static bool has_signed_voters(const struct reading *reading, const struct tally_record *record,
                               const struct day_terms *terms)
 {
+    struct day_terms widest = *terms;
     uint32_t by_kind[KINDS];
+    uint32_t at_most[KINDS];
 
     if (!record->claimed.known)
         return true;
+    widest.paid_up &= !record->shares.exists;
     breakdown_voters(terms, &record->claimed, by_kind);
-    return reading->voters <= kinds_sum(by_kind) &&
+    breakdown_voters(&widest, &record->claimed, at_most);
+    return reading->voters <= kinds_sum(at_most) &&
            kinds_sum(by_kind) <= reading->voters + reading->erased;
 }
 

@@ -21,8 +21,9 @@ struct store_txn;
 /* One member on the roll, in the stored layout. */
 struct roll_place {
     /* Read this with roll_place_kind().  Until the tally is signed, the upper bits describe the
-     * member's class and expiry.  If it is KIND_NONE, `token` is the leaf, and `id` is zeros
-     * for an erased member and all ones for a member without a vote. */
+     * member's class and expiry, and after that whether the vote is withheld.  If it is
+     * KIND_NONE, `token` is the leaf, and `id` is zeros for an erased member and all ones for a
+     * member without a vote. */
     uint8_t kind;
     uint8_t id[ID_SIZE];
     uint8_t token[ROLL_TOKEN_SIZE];
@@ -46,6 +47,11 @@ enum status rolls_freeze(struct node *node, struct tally_record *record) MUST_CH
  * must already be writing. */
 enum status rolls_leave_voters(struct node *node, const struct tally_record *record,
                                const struct day_terms *terms) MUST_CHECK;
+/* HQ: Withhold the vote from exactly these members of its signed roll.  They keep their tokens,
+ * because a chapter's tally may yet show that they had paid.  The turn must already be
+ * writing. */
+enum status rolls_withhold(struct node *node, int32_t date,
+                           const struct id_table *ids) MUST_CHECK;
 /* Hash a voter's id.  The bytes after the first ROLL_MARK_SIZE are zeros. */
 void roll_mark(const uint8_t id[ID_SIZE], uint8_t out[ID_SIZE]);
 /* Encode the tally's value in tier hq, which marks the voters, or in a large chapter those who
@@ -62,13 +68,15 @@ enum status rolls_get_block(struct node *node, int32_t date, size_t index,
 /* Get the date of the first stored roll after `after`.  Returns NOT_FOUND if there is none. */
 enum status rolls_next_date(struct store_txn *txn, int32_t after, int32_t *out_date) MUST_CHECK;
 /* Check every place against the signed root, and the number of voters against the signed
- * figures.  Returns MISMATCH if this node lacks that roll, and STORE_DAMAGED if it is damaged. */
+ * figures.  Returns MISMATCH if this node lacks that roll, and STORE_DAMAGED if it is
+ * damaged. */
 enum status rolls_check(struct node *node, const struct tally_record *record,
                         const struct day_terms *terms) MUST_CHECK;
 /* Do the same, unless the roll passed its last check and no roll has been deleted since. */
 enum status rolls_has(struct node *node, const struct tally_record *record,
                       const struct day_terms *terms) MUST_CHECK;
-/* Check the roll, and build a member's proof.  Returns NOT_FOUND if they are not on the roll. */
+/* Check the roll, and build a member's proof.  Returns NOT_FOUND if they are not on the
+ * roll. */
 enum status rolls_prove(struct node *node, const struct tally_record *record,
                         const struct day_terms *terms, const uint8_t id[ID_SIZE],
                         struct roll_line *out) MUST_CHECK;

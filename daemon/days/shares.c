@@ -9,6 +9,9 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
+#define SHARES_PART_SIZE ((size_t)16000)
+#define SHARES_PART_OVERHEAD 9 /* the bytes of a record's value around its part */
+
 static const char *name_of(struct shares_id id, char out[META_NAME_SIZE])
 {
     hex_format(id.hash, ID_SIZE, stpcpy(out, META_SHARES));
@@ -37,6 +40,16 @@ enum status shares_keep(struct node *node, struct slice list)
     if (turn_write(node) == NULL)
         return node->turn->error;
     return store_put_meta(&node->turn->txn, name_of(shares_id_of(list), name), list);
+}
+
+size_t shares_parts(struct slice list)
+{
+    return (list.size + SHARES_PART_SIZE - 1) / SHARES_PART_SIZE;
+}
+
+size_t shares_parts_size(struct slice list)
+{
+    return list.size + shares_parts(list) * SHARES_PART_OVERHEAD;
 }
 
 enum status shares_publish(struct node *node, const struct shares_id *id)

@@ -186,6 +186,20 @@ static size_t home_of(struct node *node, const struct day *day, size_t index,
     return home < day->result.count ? home : index;
 }
 
+/* R23.40: the chapters' tallies may have shown since who of HQ's members is paid up.  HQ's list
+ * then has the number, provided that it has all the members whom HQ signed. */
+static uint64_t count_signed(const struct day_terms *terms, const struct tally_record *record,
+                             struct counted_list list, const uint32_t in_tally[KINDS])
+{
+    uint64_t count = 0;
+
+    if (!terms->paid_up || list.homes == NULL || list.count != kinds_sum(record->tally.active))
+        return kinds_sum(in_tally);
+    for (size_t i = 0; i < list.count; i++)
+        count += (list.entries[i].flags & ENTRY_VOTES) != 0;
+    return count;
+}
+
 enum status voters_list(struct node *node, const struct day *day, struct voters *out)
 {
     const struct day_terms *terms = &day->result.terms;
@@ -210,7 +224,7 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
         if (list.is_damaged)
             return STORE_DAMAGED;
         breakdown_voters(terms, &tally.record.claimed, signed_voters);
-        chapter->signed_count = kinds_sum(signed_voters);
+        chapter->signed_count = count_signed(terms, &tally.record, list, signed_voters);
         chapter->withholds =
             chapter->signed_count != 0 && (lacks_dates || withholds_names(node, feed, list));
         for (int kind = 0; kind < KINDS && lacks_dates; kind++) {

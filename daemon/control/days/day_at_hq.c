@@ -8,6 +8,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/days/days.h"
+#include "daemon/days/home_notes.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/result.h"
 #include "daemon/days/shares.h"
@@ -209,6 +210,27 @@ static enum status check_dues(struct request *request, const struct day *day)
                           "date is still open.");
 }
 
+/* A chapter that is left out loses its say in the homes, so they are chosen for this
+ * request. */
+static enum status choose_homes(struct request *request, struct day *day)
+{
+    const enum status status = home_notes_choose(request->node, day);
+
+    return status == OK ? OK : request_store_error(request, status);
+}
+
+static enum status close_day(struct request *request, struct day *day, struct mp_writer *writer)
+{
+    enum status status;
+
+    if ((status = choose_homes(request, day)) != OK ||
+        (status = check_dues(request, day)) != OK)
+        return status;
+    return day_answer(request,
+                      ARGUMENT(request, dry_run)->flag ? OK : result_close(request->node, day),
+                      writer);
+}
+
 enum status control_days_close(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
@@ -233,12 +255,17 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
         return request_refuse(request, REFUSAL("busy"), REFUSED, "try again in a second",
                               "HQ's signing key is being replaced");
     if ((status = day_read_without(request, &held)) != OK ||
-        (status = check_without(request, &held.day)) != OK ||
-        (status = check_dues(request, &held.day)) != OK)
+        (status = check_without(request, &held.day)) != OK)
         return status;
     request->due_ms = request->arrived_ms + AUDIT_WAIT_MS;
     if (!audit_report_is_fresh(request) && turn_now(node) < request->due_ms)
         return AGAIN;
-    return day_answer(
-        request, ARGUMENT(request, dry_run)->flag ? OK : result_close(node, &held.day), writer);
+    const int32_t date = held.day.result.terms.date;
+
+    status = close_day(request, &held.day, writer);
+    /* A date that stays open goes by all its tallies again. */
+    if (!node->turn->failed && ARGUMENT(request, without)->given &&
+        ledger_get_day(node, date, &held) == OK && !held.day.closed)
+        (void)turn_check(node, home_notes_choose(node, &held.day));
+    return status;
 }

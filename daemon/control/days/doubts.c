@@ -1,12 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* doubts.c - Compare HQ's counted lists, and choose the reason and the row of each doubt. */
 #include "daemon/control/days/doubts.h"
-#include "daemon/applications/hq_links.h"
 #include "daemon/control/members/dupes.h"
-#include "daemon/own/history.h"
 #include "daemon/own/id_table.h"
-#include "daemon/own/typed_records.h"
-#include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 
@@ -129,36 +125,13 @@ static bool is_repeated(const struct search *search, struct doubted *doubted)
     return true;
 }
 
-/* Check whether a chapter approved an application before the date, although HQ had not heard of
- * that when it chose the homes. */
-static bool has_missed_approval(const struct search *search, const struct counted_entry *entry,
-                                const char *code)
-{
-    const uint32_t feed = feeds_find(search->node, code);
-    const int32_t date = search->day->result.terms.date;
-    struct slice values[TIERS_ALL] = { 0 };
-    struct linked_member linked;
-    struct change row;
-
-    if (feed == NO_PEER || !hq_links_find(search->node, feed, entry->id, &linked) ||
-        linked.status == MEMBER_PENDING ||
-        !typed_records_get(search->node, feed, RECORD_MEMBER, linked.id, &row))
-        return false;
-    FOR_TIERS (tier, row.tiers)
-        values[tier] = row.value[tier];
-    return history_date(values, "joined", date) < date;
-}
-
 /* Take the doubt that HQ noted about one of its members when it chose the homes. */
 static bool is_doubted_at_home(const struct search *search, const struct counted_home *home,
                                struct doubted *doubted)
 {
     const struct counted_entry *entry = doubted->entry;
-    enum doubt doubt = home->doubt < DOUBT_COUNT ? (enum doubt)home->doubt : DOUBT_NONE;
+    const enum doubt doubt = home->doubt < DOUBT_COUNT ? (enum doubt)home->doubt : DOUBT_NONE;
 
-    if (doubt == DOUBT_NONE && home->doubted_in[0] != '\0' &&
-        has_missed_approval(search, entry, home->doubted_in))
-        doubt = DOUBT_HOMELESS;
     if (doubt == DOUBT_NONE || !takes_part(search, entry))
         return false;
     /* The repeated record of the same name and address stands for this doubt. */

@@ -12,6 +12,7 @@
 #include "daemon/control/subtotals.h"
 #include "daemon/control/values.h"
 #include "daemon/days/counting.h"
+#include "daemon/days/home_rule.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/payment.h"
 #include "daemon/days/shares.h"
@@ -219,13 +220,17 @@ static enum status get_figures(struct node *node, const struct ledger_day *held,
 static enum status get_shares(struct node *node, const struct ledger_day *held,
                               struct mp_writer *buffer, struct slice *out)
 {
-    struct breakdown own;
+    CLEANUP(home_rule_done) struct home_rule rule = { .first = NULL };
+    struct counting counting;
     enum status status;
 
     if (held->opened || held->day.closed || !node->self->is_hq ||
         !calendar_of(node)->applications)
         return shares_get(node, &held->day.result.shares, out);
-    status = counting_with_shares(node, &held->day.result.terms, day_today(node), &own, buffer);
+    status = counting_init(node, node->feeds->own, &held->day.result.terms, &counting);
+    counting.homes_on = day_today(node);
+    if (status == OK && (status = home_rule_gather(node, &counting, &rule)) == OK)
+        status = home_rule_write_shares(&rule, buffer);
     *out = mp_writer_bytes(buffer);
     return status;
 }

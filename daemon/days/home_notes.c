@@ -1,0 +1,347 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* home_notes.c - Store the notes beside the counted lists, until the date is closed:
+ *
+ *   "counted.2027-07-01._homes"     -> the salt of HQ's tally || the facts at its count
+ *   "counted.2027-07-01._homes.fr"  -> the facts about the rows in the chapter's tally
+ *   "counted.2027-07-01._homes._id" -> that salt || the hash of the last list of shares
+ *
+ * The salt shows whether a note is from another count, which a restored HQ may have made. */
+#include "daemon/days/home_notes.h"
+#include "daemon/days/checked.h"
+#include "daemon/days/counted_lists.h"
+#include "daemon/days/home_rule.h"
+#include "daemon/days/shares.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <stdio.h>
+
+#define SHARES_PART "_id"
+
+/* `part` is NULL for the facts at HQ's count. */
+static const char *name_of(int32_t date, const char *part, char out[META_NAME_SIZE])
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)snprintf(out, META_NAME_SIZE, META_COUNTED "%s._homes%s%.15s",
+                   date_format(date, text), part != NULL ? "." : "", part != NULL ? part : "");
+    return out;
+}
+
+static enum status put(struct node *node, int32_t date, const char *part, struct slice value)
+{
+    char name[META_NAME_SIZE];
+
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    return checked_put(&node->turn->txn, name_of(date, part, name), value);
+}
+
+static enum status put_salted(struct node *node, const struct tally_record *opening,
+                              const char *part, struct slice value)
+{
+    CLEANUP(mp_writer_done) struct mp_writer salted = { 0 };
+
+    mp_writer_init_heap(&salted, UINT32_MAX);
+    mp_write_raw(&salted, slice_of(opening->salt, SALT_SIZE));
+    mp_write_raw(&salted, value);
+    return salted.status == OK ? put(node, opening->tally.date, part, mp_writer_bytes(&salted))
+                               : salted.status;
+}
+
+static enum status get_salted(struct node *node, const struct tally_record *opening,
+                              const char *part, struct slice *out)
+{
+    char name[META_NAME_SIZE];
+    struct slice value;
+    const enum status status =
+        checked_get(&node->turn->txn, name_of(opening->tally.date, part, name), &value);
+
+    if (status != OK)
+        return status;
+    if (!slice_begins(value, slice_of(opening->salt, SALT_SIZE)))
+        return NOT_FOUND;
+    *out = slice_of(value.data + SALT_SIZE, value.size - SALT_SIZE);
+    return OK;
+}
+
+static enum status forget(struct node *node, int32_t date)
+{
+    char prefix[META_NAME_SIZE];
+    char name[META_NAME_SIZE];
+    struct slice value;
+    enum status status = turn_write(node) == NULL
+                             ? node->turn->error
+                             : store_delete_meta(&node->turn->txn, name_of(date, NULL, name));
+
+    (void)name_of(date, "", prefix);
+    while (status == OK &&
+           (status = store_next_meta(&node->turn->txn, prefix, "", name, &value)) == OK)
+        status = store_delete_meta(&node->turn->txn, name);
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status home_notes_open(struct node *node, const struct day_terms *terms,
+                            struct tally_record *record)
+{
+    CLEANUP(home_rule_done) struct home_rule rule = { .first = NULL };
+    CLEANUP(mp_writer_done) struct mp_writer shares = { 0 };
+    struct counting counting;
+    enum status status = counting_init(node, node->feeds->own, terms, &counting);
+
+    counting.homes_on = terms->date;
+    if (status != OK || (status = home_rule_gather(node, &counting, &rule)) != OK ||
+        (status = home_rule_write_shares(&rule, &shares)) != OK ||
+        (status = forget(node, terms->date)) != OK ||
+        (status = put_salted(node, record, NULL, mp_writer_bytes(&rule.gathered))) != OK)
+        return status;
+    for (size_t i = 0; i < rule.facts.person_count && terms->paid_up; i++)
+        breakdown_line_of(&record->claimed, home_rule_class(&rule, i))
+            ->expired[rule.facts.persons[i].kind - 1] += home_rule_choose(&rule, i).is_unpaid;
+    record->shares = shares_id_of(mp_writer_bytes(&shares));
+    return shares_keep(node, mp_writer_bytes(&shares));
+}
+
+enum status home_notes_shares(struct node *node, const struct tally_record *opening,
+                              struct shares_id *out)
+{
+    struct slice hash;
+    const enum status status = get_salted(node, opening, SHARES_PART, &hash);
+
+    *out = opening->shares;
+    if (status == OK && hash.size == HASH_SIZE)
+        memcpy(out->hash, hash.data, HASH_SIZE);
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* --- choosing again ----------------------------------------------------------------------- */
+
+struct choosing {
+    struct ledger_entry opening;
+    struct home_rule rule;
+    struct id_table persons;
+    struct id_table expired; /* the ids of those who are not paid up */
+    struct mp_writer shares, entries, homes;
+};
+
+static void choosing_done(struct choosing *choosing)
+{
+    home_rule_done(&choosing->rule);
+    id_table_done(&choosing->persons);
+    id_table_done(&choosing->expired);
+    mp_writer_done(&choosing->shares);
+    mp_writer_done(&choosing->entries);
+    mp_writer_done(&choosing->homes);
+}
+
+/* Read the facts at HQ's count.  Returns NOT_FOUND if HQ has none for this opening. */
+static enum status read_facts(struct node *node, int32_t date, struct choosing *choosing)
+{
+    struct slice encoded;
+    enum status status;
+
+    if ((status = ledger_get(node, date, "hq", LEDGER_FIRST, &choosing->opening)) != OK ||
+        (status = get_salted(node, &choosing->opening.record, NULL, &encoded)) != OK)
+        return status;
+    return home_facts_read(encoded, &choosing->rule.facts);
+}
+
+/* Put the signed facts in the place of those that HQ held, unless the date goes without
+ * them. */
+static enum status take_signed(struct node *node, const struct day *day,
+                               struct home_chapter *chapter)
+{
+    const size_t index = ledger_index_of(day, chapter->code);
+    char name[META_NAME_SIZE];
+    struct ledger_entry entry;
+    enum ledger_slot slot = LEDGER_HQ_DRAFT;
+    struct slice rows;
+    enum status status = index == day->result.count
+                             ? NOT_FOUND
+                             : ledger_get_counting(node, day, index, &entry, &slot);
+
+    if (status != OK || ledger_is_hqs(slot))
+        return status == NOT_FOUND ? OK : status;
+    status = checked_get(&node->turn->txn, name_of(day->result.terms.date, chapter->code, name),
+                         &rows);
+    if (status == OK)
+        chapter->rows = home_facts_list(rows);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static void set_flag(struct counted_entry *entry, unsigned flag, bool is_set)
+{
+    entry->flags = (uint8_t)(is_set ? entry->flags | flag : entry->flags & ~flag);
+}
+
+static struct counted_home revise_entry(const struct home_rule *rule, size_t person,
+                                        const struct day_terms *terms,
+                                        struct counted_entry *entry)
+{
+    const struct home_choice choice = home_rule_choose(rule, person);
+    const char *billed = home_rule_billed(choice, terms->paid_up);
+    struct counted_home home = { .doubt = (uint8_t)choice.doubt };
+
+    (void)snprintf(home.home, CODE_SIZE, "%s", billed != NULL ? billed : "");
+    if (choice.doubt != DOUBT_NONE)
+        (void)snprintf(home.doubted_in, CODE_SIZE, "%s", choice.doubted_in);
+    set_flag(entry, ENTRY_UNBILLED, billed == NULL);
+    if (rule->facts.persons[person].flags & PERSON_HAS_END)
+        return home;
+    const bool is_expired = terms->paid_up && choice.is_unpaid;
+
+    set_flag(entry, ENTRY_UNDATED, !choice.home_has_end && !choice.is_unpaid);
+    set_flag(entry, ENTRY_EXPIRED, is_expired);
+    set_flag(entry, ENTRY_VOTES, breakdown_may_vote(terms, entry->member_class, is_expired));
+    return home;
+}
+
+/* Write the choice into a copy of HQ's counted list.  Returns NOT_FOUND if that changes
+ * nothing. */
+static enum status revise_list(struct node *node, const struct day_terms *terms,
+                               struct choosing *choosing)
+{
+    const struct counted_list list =
+        counted_lists_get(node, &choosing->opening.record.tally, LEDGER_FIRST);
+    enum status status;
+    uint32_t person;
+
+    if (list.homes == NULL || list.count == 0)
+        return NOT_FOUND;
+    if ((status = home_facts_index(&choosing->rule.facts, &choosing->persons)) != OK)
+        return status;
+    mp_writer_init_heap(&choosing->entries, UINT32_MAX);
+    mp_writer_init_heap(&choosing->homes, UINT32_MAX);
+    for (size_t i = 0; i < list.count; i++) {
+        struct counted_entry entry = list.entries[i];
+        struct counted_home home = list.homes[i];
+
+        if (home_facts_find(&choosing->persons, entry.id, &person))
+            home = revise_entry(&choosing->rule, person, terms, &entry);
+        if (terms->paid_up && (entry.flags & ENTRY_EXPIRED) &&
+            (status = id_table_add(&choosing->expired, entry.id, entry.id)) != OK)
+            return status;
+        mp_write_raw(&choosing->entries, slice_of(&entry, sizeof entry));
+        mp_write_raw(&choosing->homes, slice_of(&home, sizeof home));
+    }
+    if (slice_equal(mp_writer_bytes(&choosing->entries),
+                    slice_of(list.entries, list.count * sizeof *list.entries)) &&
+        slice_equal(mp_writer_bytes(&choosing->homes),
+                    slice_of(list.homes, list.count * sizeof *list.homes)))
+        return NOT_FOUND;
+    return OK;
+}
+
+enum status home_notes_choose(struct node *node, struct day *day)
+{
+    CLEANUP(choosing_done) struct choosing choosing = { .rule.first = NULL };
+    const struct day_terms *terms = &day->result.terms;
+    struct home_facts *facts = &choosing.rule.facts;
+    enum status status = read_facts(node, terms->date, &choosing);
+
+    for (size_t i = 0; i < facts->chapter_count && status == OK; i++)
+        status = take_signed(node, day, &facts->chapters[i]);
+    if (status != OK || (status = home_rule_prepare(&choosing.rule)) != OK ||
+        (status = home_rule_write_shares(&choosing.rule, &choosing.shares)) != OK)
+        return status == NOT_FOUND ? OK : status;
+    const struct slice shares = mp_writer_bytes(&choosing.shares);
+    const bool has_same_shares = shares_match(&day->result.shares, shares);
+
+    /* A restored HQ may no longer arrive at the homes that it has signed. */
+    if (day->closed && !has_same_shares)
+        return OK;
+    if ((status = revise_list(node, terms, &choosing)) == OK &&
+        (status = counted_lists_replace_own(node, terms->date, &choosing.entries,
+                                            &choosing.homes)) == OK)
+        status = rolls_withhold(node, terms->date, &choosing.expired);
+    if (status != OK && status != NOT_FOUND)
+        return status;
+    if (has_same_shares)
+        return day->closed ? forget(node, terms->date) : OK;
+    day->result.shares = shares_id_of(shares);
+    status = put_salted(node, &choosing.opening.record, SHARES_PART,
+                        slice_of(day->result.shares.hash, HASH_SIZE));
+    return status == OK ? shares_keep(node, shares) : status;
+}
+
+/* --- following the tallies ---------------------------------------------------------------- */
+
+/* Note the rows of a chapter's tally.  Returns NOT_FOUND unless they are news. */
+static enum status note_signed(struct node *node, int32_t date, const char *code,
+                               uint64_t *work)
+{
+    CLEANUP(choosing_done) struct choosing choosing = { .rule.first = NULL };
+    CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
+    const struct home_facts *facts = &choosing.rule.facts;
+    char name[META_NAME_SIZE];
+    struct ledger_entry entry;
+    struct change record;
+    struct slice noted;
+    size_t at = 0;
+    enum status status = store_get_meta(&node->turn->txn, name_of(date, code, name), &noted);
+
+    if (status != NOT_FOUND)
+        return status == OK ? NOT_FOUND : status;
+    day_id_of(node->self->federation, RECORD_TALLY, code, code, date, record.id);
+    if ((status = ledger_get_signed(node, date, code, &entry)) != OK ||
+        (status = read_facts(node, date, &choosing)) != OK ||
+        (status = typed_records_read(node, feeds_find(node, code), RECORD_TALLY, record.id,
+                                     &record)) != OK)
+        return status;
+    while (at < facts->chapter_count && strcmp(facts->chapters[at].code, code) != 0)
+        at++;
+    if (at == facts->chapter_count || record.tiers != TIERS_BOTH)
+        return NOT_FOUND;
+    mp_writer_init_heap(&rows, UINT32_MAX);
+    *work += facts->person_count;
+    status = home_facts_revise(node, facts, &facts->chapters[at], &entry.record.tally,
+                               record.value[TIER_HQ], &rows);
+    const struct fact_list held = facts->chapters[at].rows;
+    const bool is_same = slice_equal(mp_writer_bytes(&rows),
+                                     slice_of(held.facts, held.count * sizeof *held.facts));
+
+    if (status != OK || (status = put(node, date, code, mp_writer_bytes(&rows))) != OK)
+        return status;
+    return is_same ? NOT_FOUND : OK;
+}
+
+/* HQ's own feed has the opening, the terms and the result, and any of them may be new.  After a
+ * restore, the tallies may have come first. */
+static enum status follow_own(struct node *node, struct day *day, uint64_t *work)
+{
+    const int32_t date = day->result.terms.date;
+    bool is_due = day->closed || day->result.terms.purpose != FOR_NOTHING;
+    char name[META_NAME_SIZE];
+    struct slice noted;
+    enum status status = store_get_meta(&node->turn->txn, name_of(date, NULL, name), &noted);
+
+    for (size_t i = 0; i < day->result.count && status == OK; i++) {
+        if (strcmp(day->tallies[i].code, "hq") == 0)
+            continue;
+        status = note_signed(node, date, day->tallies[i].code, work);
+        is_due |= status == OK;
+        status = status == NOT_FOUND ? OK : status;
+    }
+    return status == OK && is_due ? home_notes_choose(node, day) : status;
+}
+
+enum status home_notes_follow(struct node *node, const struct day *day, size_t index,
+                              uint64_t *work)
+{
+    struct day chosen = *day;
+    enum status status;
+
+    if (index == day->result.count || !day->result.shares.exists)
+        return OK;
+    if (strcmp(day->tallies[index].code, "hq") == 0)
+        status = follow_own(node, &chosen, work);
+    else if ((status = note_signed(node, day->result.terms.date, day->tallies[index].code,
+                                   work)) == OK)
+        status = home_notes_choose(node, &chosen);
+    /* Damage must not fail the turn.  Closing chooses again, and reports it. */
+    return status == NOT_FOUND || status == STORE_DAMAGED ? OK : status;
+}
