@@ -16,6 +16,7 @@
 #include "client/export/mailboxes.h"
 #include "client/import/interpret/profile.h"
 #include "client/import/text.h"
+#include "proto/members/death.h"
 #include "proto/record.h"
 
 static bool is_person(struct slice member)
@@ -103,7 +104,9 @@ static struct slice membership_status(struct slice member)
         [MEMBER_SUSPENDED] = "Cancelled",
         [MEMBER_LEFT] = "Cancelled",
     };
-    const char *word = words[status_of(member)];
+    const bool has_died =
+        death_stands(own_field(member, "status"), own_field(member, DEATH_FIELD));
+    const char *word = has_died ? "Deceased" : words[status_of(member)];
 
     return word == NULL ? SLICE_NONE : slice_of_text(word);
 }

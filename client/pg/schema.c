@@ -41,6 +41,9 @@ static const unsigned char *const versions[] = {
     (const unsigned char[]){
 #embed "schema/9.sql" suffix(, 0)
     },
+    (const unsigned char[]){
+#embed "schema/10.sql" suffix(, 0)
+    },
 };
 static const unsigned char rights[] = {
 #embed "schema/rights.sql" suffix(, 0)

@@ -1,9 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
 """Test that a death is a fact of its own, which only an edit by hand takes back."""
 
-from applying import approve, becomes, linked, record, sign_up
+import pathlib
+
+from api import api_of
+from applying import approve, becomes, linked, members, record, sign_up
 from days_test import equal, refused
 from federation import Federation, check, main
+from held_rows_test import give, listed, stored
 from hq_restore_test import back_up, recover, restore
 
 DEAD = {"status": "left", "deceased": "yes"}
@@ -89,5 +93,98 @@ def test_a_death_reaches_every_record():
         equal([fact(hq, ida), fact(hq, omar)], [ALIVE, DEAD])
 
 
+def notices(result):
+    return [x["code"] for x in result["notices"]]
+
+
+def test_only_an_edit_by_hand_takes_it_back():
+    with Federation() as f:
+        hq = f.hq
+        ida = {"name": "Ida Graf", "email": "graf@example.org", "expires": "2098-12-31"}
+        member = hq.add(external_id="7", **ida)["id"]
+        hq.add(name="Max Graf", email=ida["email"])
+        own = hq.add(name="Own Field", status="left", deceased="no")["id"]
+        hq.ctl("members", "edit", own, "status=active")
+        equal(fact(hq, own), {"status": "active", "deceased": "no"})
+        refused(hq, ["members", "edit", member, "deceased=yse"], "must be yes, no or the date")
+        edit(hq, member, "deceased=yes")
+        out = hq.ctl("export", "--for", "mailchimp")[1]
+        check("graf@example.org,Max" in out and "Ida" not in out, out)
+
+        refused(hq, ["members", "renew", member], "this member has died")
+        for mode in "update", "fill":
+            result = give(hq, "Name,Email,Status,Expires\nIda Graf,graf@example.org,active,2099-12-31",
+                          "--apply", "--mode", mode, exits=0)
+            check(result["changed"] == 0 and "still-deceased" in notices(result), result)
+        with api_of(hq) as api:
+            seen = api.send("GET", "/members/" + member)
+            answer = api.expect(200, "PUT", "/members/by-external-id/7",
+                                {**ida, "status": "active", "expires": "2099-12-31", "deceased": None},
+                                {"If-Match": seen.headers["ETag"]})
+            check("still-deceased" in str(answer), answer)
+        equal((fact(hq, member), record(hq, member)["expires"]), (DEAD, ida["expires"]))
+
+        twin = hq.add(name="Ida Graf", email="ida@example.org", expires="2099-12-31")["id"]
+        hq.ctl("members", "merge", twin, member)
+        equal(fact(hq, twin), DEAD)
+        hq.ctl("members", "merge", twin, member, "--undo")
+        equal([fact(hq, twin), fact(hq, member)], [ALIVE, DEAD])
+        hq.ctl("members", "remove", member)
+        hq.ctl("members", "restore", member)
+        equal(fact(hq, member), DEAD)
+        edit(hq, member, "deceased=no")
+        equal(fact(hq, member), ALIVE)
+
+        # The undo of a resignation leaves a later death, and that of a death takes it back.
+        member = hq.add(name="Eva Paz", email="eva@example.org")["id"]
+        for word, by_hand, expected in ("deceased", None, ALIVE), ("resigned", "deceased=yes", DEAD):
+            made = give(hq, "Name,Email,Status\nEva Paz,eva@example.org," + word, "--apply", exits=0)
+            equal(record(hq, member)["status"], "left")
+            if by_hand:
+                edit(hq, member, by_hand)
+            hq.ctl("import", "undo", str(made["import_id"]), check=False)
+            equal(fact(hq, member), expected)
+
+
+def test_lists_record_it():
+    def dead(node):
+        return sorted(name for name, text in stored(node, "deceased").items() if text == "yes")
+
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        text = listed("Status,Deceased,Date of death,Notes", "active,no,,", count=6,
+                      Ann="décédée,,,", Bob="resigned,,,", Cid=",yes,,", Dee=",,2020-05-01,",
+                      Eve=",,,died in May") + "In memoriam,,,,,\nGus Hart,gus@example.org,,,,\n"
+        asked = give(hq, text)["questions"]
+        answers = [x["choices"][0]["answer"] for x in asked]
+        equal([x.split()[0] for x in answers], ["deceased"] * 2)
+        give(hq, text, "--apply", "--answer", answers[0], "--answer", answers[1], exits=0)
+        everybody = ["Ann", "Cid", "Dee", "Eve", "Gus"]
+        equal(dead(hq), everybody)
+        equal([name for name, status in stored(hq, "status").items() if status != "left"], ["Fay"])
+
+        # The unchanged list does not undo a correction.
+        cid = next(x["id"] for x in members(hq) if x["name"] == "Cid Roy")
+        edit(hq, cid, "status=active")
+        equal(give(hq, text, "--apply", exits=0)["changed"], 0)
+        edit(hq, cid, "deceased=2021-02-03")
+
+        # An export keeps it, here and at another node.
+        for form in "plain", "excel":
+            path = pathlib.Path(f.dir, "export." + ("csv" if form == "plain" else "xlsx"))
+            hq.ctl("export", "--for", form, "-o", str(path))
+            equal(hq.json("import", str(path), "--apply")["changed"], 0)
+        rows = pathlib.Path(f.dir, "export.csv").read_text().splitlines()
+        give(fr, "".join(x.split(",", 1)[1] + "\n" for x in rows), "--apply", exits=0)
+        equal(stored(fr, "deceased"), stored(hq, "deceased"))
+
+        # Even a mirror changes nothing, and says so.
+        for _ in range(2):
+            result = give(fr, listed("Status", "active", count=7), "--apply", "--mode", "mirror", exits=0)
+        check(result["changed"] == 0 and "still-deceased" in notices(result), result)
+        equal(stored(fr, "deceased"), stored(hq, "deceased"))
+
+
 if __name__ == "__main__":
-    main(test_a_death_reaches_every_record)
+    main(test_a_death_reaches_every_record, test_only_an_edit_by_hand_takes_it_back,
+         test_lists_record_it)

@@ -100,7 +100,7 @@ def check_words(f, page):
     check("members add --again" in out and "import review" in err, out + err)
     late, = [x for x in f.hq.json("members", "list") if x["name"] == "Ed Late"]
     late = f.hq.ask("members.get", id=late["id"])["member"]
-    check((late["status"], late["Reason for leaving"]) == ("left", "Deceased"), late)
+    check((late["status"], late["deceased"]) == ("left", "yes"), late)
 
 
 def check_repeated_row(f, page):

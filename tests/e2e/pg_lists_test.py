@@ -9,6 +9,7 @@ import shutil
 import subprocess
 
 import postgres
+from applying import approve, sign_up
 from federation import MENDED, Federation, check, main, wait_until
 from pg_test import same, says, settle
 from skips import finish
@@ -216,8 +217,24 @@ def test_mailman():
         sync(wanted="ann bob cat dan", error="not a complete state file")
 
 
+def test_a_death_while_the_chapter_is_offline():
+    with Federation() as f, postgres.Server() as server:
+        fr = f.join("fr")
+        omar, ida = sign_up(f.hq, "Omar", "fr"), sign_up(f.hq, "Ida", "fr")
+        approve(fr, omar)
+        approve(fr, ida)
+        fr.add(name="Max", email="ida@example.org")
+        settle(f)
+        fr.stop()
+        for person in omar, ida:
+            f.hq.ctl("members", "edit", person, "deceased=yes")
+        db = server.database("dead", f.hq)
+        db.start()
+        same(db.in_step().column("SELECT gecos || ' ' || email FROM sympa"), ["Max ida@example.org"])
+
+
 if __name__ == "__main__":
     if not postgres.available():
         finish()
     main(test_views_wait_for_the_whole_copy, test_what_leaves_a_copy_complete,
-         test_migration_and_samples, test_mailman)
+         test_migration_and_samples, test_mailman, test_a_death_while_the_chapter_is_offline)

@@ -212,6 +212,24 @@ def check_similar(node):
     check(matches(fields={"name": 1, **{"f%03d" % i: "x" for i in range(500)}}) == [], "odd fields")
 
 
+def check_death(node, browser):
+    member = node.add(name="Omar Joly", expires="2099-12-31")["id"]
+    browser.open("member/" + member)
+    browser.press("More actions")
+    browser.press("Record a death", "main button")
+    confirm(browser, "Record the death")
+    browser.sees(".member-summary .badge", "Deceased")
+    check(not browser.all("main button", "Renew"), "a member who has died can be renewed")
+    check(stored(node, member)["deceased"] == "yes", stored(node, member))
+    edit(browser, member)
+    browser.sees(".member-form .hint", "Another status takes the death back")
+    browser.open("member/" + member)
+    browser.press("More actions")
+    browser.press("Take the death back", "main button")
+    confirm(browser, "Take the death back")
+    browser.sees(".member-summary .badge", "Active")
+
+
 def test_saving():
     with Dated() as f, browser_of(f.hq) as browser:
         check_untouched_values(f.hq, browser)
@@ -219,6 +237,7 @@ def test_saving():
         check_interruptions(f.hq, browser, check_two_editors(f.hq, browser))
         check_renewal(f.hq, browser)
         check_similar(f.hq)
+        check_death(f.hq, browser)
 
 
 def check_data_request(node, browser, member):

@@ -17,6 +17,7 @@
 #include "proto/base/mp_fields.h"
 #include "proto/base/text_add.h"
 #include "proto/fields.h"
+#include "proto/members/death.h"
 
 const char *const columns_canonical[] = { FIELDS_EXPORTED };
 const size_t columns_canonical_count = COUNT_OF(columns_canonical);
@@ -60,6 +61,9 @@ static enum status fold_name(struct slice text, char out[FIELD_NAME_MAX + 1])
     /* Lists had columns such as "Member class" before there were classes. */
     if (fits && strcmp(out, CLASS_FIELD) == 0 && !slice_is_text(text, CLASS_FIELD))
         *strchr(out, '_') = ' ';
+    /* The same holds for a column "Deceased", which stays beside the field for a death. */
+    if (fits && strcmp(out, DEATH_FIELD) == 0 && !slice_is_text(text, DEATH_FIELD))
+        out[0] = 'D';
     return fits ? OK : TOO_LARGE;
 }
 

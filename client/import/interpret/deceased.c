@@ -1,47 +1,58 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* deceased.c - Look for the words of the list "deceased" in statuses and in headings. */
+/* deceased.c - Look for the words of the list "deceased" in cells and in headings. */
 #include "client/import/interpret/deceased.h"
 
+#include <string.h>
+
+#include "client/base/language.h"
 #include "client/import/interpret/columns.h"
+#include "proto/members/death.h"
 
 bool deceased_is_word(struct slice text)
 {
     return vocabulary_has("deceased", text);
 }
 
-bool deceased_needs_field(const struct reading *reading)
+bool deceased_is_mentioned(struct slice text)
 {
-    const size_t at = survey_find(reading->survey, HOLDS_STATUS);
-
-    for (size_t i = 0; i < reading->survey->count; i++)
-        if (claims_is_named(columns_cell(reading->header, i), DECEASED_FIELD))
-            return false;
-    for (size_t i = 0; at != COLUMN_NONE && i < reading->values[at].count; i++)
-        if (deceased_is_word(distinct_text(&reading->values[at], i)))
-            return true;
-    return at != COLUMN_NONE && reading->survey->column[at].rest_has_deceased;
+    return text.size > 0 && (memmem(text.data, text.size, "†", strlen("†")) != NULL ||
+                             memmem(text.data, text.size, "✝", strlen("✝")) != NULL ||
+                             vocabulary_within("deceased", text));
 }
 
-struct slice deceased_word(const struct reading *reading, const struct csv_row *row)
+void deceased_offer(struct questions *questions, struct slice text, struct slice value,
+                    bool of_one_person)
 {
-    const struct slice text = columns_cell(row, survey_find(reading->survey, HOLDS_STATUS));
-
-    return deceased_is_word(text) ? text : SLICE_NONE;
-}
-
-void deceased_tell(const struct status_columns *columns, const struct csv_row *row)
-{
-    for (size_t i = 0; i < columns->count && !columns->reading->exported; i++) {
-        const struct status_column *column = &columns->column[i];
-        const struct slice text = columns_cell(row, column->at);
-
-        if (!deceased_is_word(text) &&
-            !(deceased_is_word(column->kind.name) &&
-              row_status_of_cell(columns, column->at, text).status == MEMBER_LEFT))
-            continue;
-        notices_add(columns->reading->notices, row->line, NULL, "deceased",
-                    "this person has died, and gets the status Left like every former "
-                    "member. The list's own word is kept in a custom field");
+    if (!deceased_is_mentioned(text))
         return;
-    }
+    if (of_one_person)
+        questions_choice_person(questions, DEATH_STATUS, value, N_("Deceased: has died"));
+    else
+        questions_choice(questions, DEATH_STATUS, value, "Deceased: has died");
+}
+
+static bool is_in_column(const struct reading *reading, const struct status_column *column)
+{
+    const struct distinct *values = &reading->values[column->at];
+
+    if (deceased_is_word(column->kind.name) &&
+        (values->incomplete || (column->kind.holds == HOLDS_LEFT_ON && values->count > 0)))
+        return true;
+    for (size_t i = 0; i < values->count; i++)
+        if (column->meanings[i].died)
+            return true;
+    return column->of_blank.died || reading->survey->column[column->at].rest_has_deceased;
+}
+
+bool deceased_in_columns(const struct status_columns *columns)
+{
+    for (size_t i = 0; i < columns->count; i++)
+        if (is_in_column(columns->reading, &columns->column[i]))
+            return true;
+    return false;
+}
+
+struct slice deceased_cell(const struct row_status *status, struct slice own)
+{
+    return status->died && !death_is_value(columns_text(own)) ? slice_of_text(DEATH_YES) : own;
 }

@@ -17,6 +17,7 @@
 #include "client/import/text.h"
 #include "proto/base/text_add.h"
 #include "proto/members/classes.h"
+#include "proto/members/death.h"
 
 /* --- names of people ---------------------------------------------------------------------- */
 
@@ -93,10 +94,11 @@ static void copy_header(struct slice header, char out[FIELD_NAME_MAX + 1])
 }
 
 /* An export can have both the field "tags" and an imported column "Tags", and must come back
- * unchanged.  The same holds for the class and a column "Member class". */
+ * unchanged.  The same holds for the class and a column "Member class", and for a death. */
 static bool is_other_field(const char *name, const char *other)
 {
     return (strcmp(name, "tags") == 0) != (strcmp(other, "tags") == 0) ||
+           (strcmp(name, DEATH_FIELD) == 0) != (strcmp(other, DEATH_FIELD) == 0) ||
            (strcmp(name, CLASS_FIELD) == 0) != (strcmp(other, CLASS_FIELD) == 0);
 }
 

@@ -11,9 +11,11 @@
 
 #include "client/import/interpret/amounts.h"
 #include "client/import/interpret/cell.h"
+#include "client/import/interpret/deceased.h"
 #include "client/import/interpret/plain.h"
 #include "client/import/interpret/reading.h"
 #include "client/import/languages/vocabulary.h"
+#include "proto/members/death.h"
 
 static const struct meaning unknown = { .understood = false };
 static const struct meaning nothing = { .understood = true };
@@ -168,6 +170,8 @@ static struct meaning of_answer(const struct meaning_column *column, enum choice
         meaning.understood = false; /* the chapter decides whether a debtor is counted */
     else
         meaning.status = column->holds == HOLDS_PAUSED ? MEMBER_SUSPENDED : MEMBER_LEFT;
+    meaning.died =
+        meaning.status == MEMBER_LEFT && answer == ANSWER_YES && deceased_is_word(column->name);
     return meaning;
 }
 
@@ -326,16 +330,17 @@ struct meaning meaning_in_map(const struct meaning_column *column, struct slice 
         return of_answer(column, word[0] == 'y' ? ANSWER_YES : ANSWER_NO);
     if (strcmp(word, "no_mail") == 0)
         return of_mail_state(MAIL_UNSUBSCRIBED);
+    if (strcmp(word, DEATH_STATUS) == 0)
+        return (struct meaning){ .understood = true, .status = MEMBER_LEFT, .died = true };
     return of_status(member_status_of(slice_of_text(word)));
 }
 
-struct meaning meaning_of(const struct meaning_column *column, struct slice text)
+static struct meaning in_words(const struct meaning_column *column, struct slice text)
 {
-    const struct meaning given = meaning_in_map(column, text);
     uint8_t buffer[PLAIN_SIZE];
 
-    if (given.understood || text.size > sizeof buffer)
-        return given;
+    if (text.size > sizeof buffer)
+        return unknown;
     text = plain_code(text, PLAIN_DIGITS, buffer);
     if (text.size == 0 || cell_loss(text) == CELL_NOTHING)
         return nothing;
@@ -346,6 +351,17 @@ struct meaning meaning_of(const struct meaning_column *column, struct slice text
     if (column->holds != HOLDS_STATUS)
         return in_flag_column(column, text);
     return is_doubted(text) ? unknown : in_status_column(column, text);
+}
+
+struct meaning meaning_of(const struct meaning_column *column, struct slice text)
+{
+    const struct meaning given = meaning_in_map(column, text);
+    struct meaning meaning = given.understood ? given : in_words(column, text);
+
+    /* The answer "left" about a longer text may say that the death is someone else's. */
+    if (meaning.status == MEMBER_LEFT)
+        meaning.died |= given.understood ? deceased_is_word(text) : deceased_is_mentioned(text);
+    return meaning;
 }
 
 struct meaning_column meaning_column_of(enum column_holds holds, struct slice name,

@@ -34,6 +34,7 @@ struct meaning {
     bool kind_open;            /* a question about this category's kind of member is open */
     enum choice_answer answer; /* to the question that the column's name asks */
     enum member_status status; /* MEMBER_NONE: the value does not set one */
+    bool died;                 /* which is why the status is MEMBER_LEFT */
     bool no_mail;
     bool removed; /* a newsletter program removed the address because mail bounces */
 };

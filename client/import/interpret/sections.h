@@ -20,6 +20,8 @@ void sections_finish(struct survey *survey);
 struct slice sections_lone_names(const struct sections *sections, char out[SECTIONS_LONE_SIZE]);
 /* Return the status that the heading above this line gives, or MEMBER_NONE. */
 enum member_status sections_status(const struct sections *sections, uint64_t line);
+/* Check whether that heading is one of people who have died. */
+bool sections_say_died(const struct sections *sections, uint64_t line);
 /* Check whether an open question is about the row in this line itself. */
 bool sections_doubt_row(const struct sections *sections, uint64_t line);
 /* Check whether an open question is about the heading above this line. */

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "client/base/interrupt.h"
-#include "client/import/interpret/deceased.h"
 #include "client/import/interpret/row_status.h"
 #include "client/import/match/match.h"
 #include "client/import/match/recency.h"
@@ -16,6 +15,7 @@
 #include "proto/base/date.h"
 #include "proto/base/text_key.h"
 #include "proto/fields.h"
+#include "proto/members/death.h"
 #include "proto/members/merge_rule.h"
 #include "proto/members/person.h"
 
@@ -206,8 +206,7 @@ static void weigh_term(const struct repeats *repeats, enum member_status status,
         entry->has |= CURRENT;
     entry->yields =
         status == MEMBER_PENDING || status == MEMBER_LAPSED ||
-        (status == MEMBER_LEFT &&
-         deceased_word(values_reading(values), import->file_row).size == 0 &&
+        (status == MEMBER_LEFT && !values_row_status(values)->died &&
          columns_cell(import->file_row, values_find(values, HOLDS_STATUS)).size > 0);
 }
 
@@ -544,7 +543,8 @@ static enum status load_winner(struct repeats *repeats, const struct group *grou
 {
     const struct import_columns *columns = &repeats->import->columns;
     const size_t term[] = { columns->expires, columns->status,
-                            columns_place(columns, CLASS_FIELD) };
+                            columns_place(columns, CLASS_FIELD),
+                            columns_place(columns, DEATH_FIELD) };
     struct search own = { .reading = winner->reading, .keys = winner->keys, .has = UNMERGED };
     enum status status = winner->latest.has & UNMERGED ? OK : find_latest(repeats, group, &own);
 

@@ -12,6 +12,7 @@
 #include "client/import/match/recency.h"
 #include "client/import/questions/known_lists.h"
 #include "client/import/settings.h"
+#include "proto/members/death.h"
 #include "proto/members/life.h"
 #include "proto/members/person.h"
 
@@ -129,6 +130,8 @@ static bool is_emptied(const struct import *import, const struct csv_row *row, s
         at == columns->expires || at == columns->mail || column->chapters != NULL ||
         columns_cell(row, columns->name).size == 0)
         return false;
+    if (strcmp(column->name, DEATH_FIELD) == 0 && death_is_value(import->values[at]))
+        return false; /* no list takes a death back */
     return !(strcmp(column->name, "kind") == 0 &&
              member_kind_of(import->values[at]) == KIND_INDIVIDUAL) &&
            columns_cell(import->file_row, cells_source(import, at)).size == 0;
@@ -288,6 +291,23 @@ static void follow_payments(struct import *import)
     }
 }
 
+/* A death ends the membership, so it waits while the row's status does not apply. */
+static void follow_status(struct import *import)
+{
+    struct three_way *row = &import->cells.row;
+    const struct three_way_field *status = &row->fields[THREE_WAY_STATUS];
+
+    if (status->verdict <= CELL_APPLIES || row->accepts_waiting)
+        return;
+    for (struct three_way_field *it = row->fields; it < row->fields + row->count; it++) {
+        if (it->verdict != CELL_APPLIES || !slice_is_text(it->name, DEATH_FIELD) ||
+            !death_is_value(it->value))
+            continue;
+        it->verdict = CELL_WAITS;
+        it->reason = status->verdict == CELL_WAITS ? status->reason : WAIT_BOTH;
+    }
+}
+
 void cells_judge(struct import *import, const struct csv_row *row)
 {
     struct import_cells *cells = &import->cells;
@@ -303,6 +323,7 @@ void cells_judge(struct import *import, const struct csv_row *row)
     cells->row.leaves = values_row_status(import->row_values)->leaves;
     three_way_judge(&cells->note, &cells->row);
     follow_payments(import);
+    follow_status(import);
     for (size_t i = 0; i < cells->row.count; i++)
         if (fields[i].verdict > CELL_APPLIES && cells->columns[i] != COLUMN_NONE)
             again = plan->repeats[cells->columns[i]] = true;

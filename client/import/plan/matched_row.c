@@ -6,6 +6,7 @@
 
 #include "client/csv/write.h"
 #include "client/import/plan/cells.h"
+#include "client/import/plan/deaths.h"
 #include "client/import/plan/life.h"
 #include "client/import/plan/linked.h"
 #include "client/import/plan/outdated.h"
@@ -123,6 +124,7 @@ enum status matched_row_plan(struct import *import, const struct repeat *repeat,
                        values_exported(import->row_values) ||
                            (verdict->number_is_id && import->mode != PLAN_MIRROR));
         unpaid_keep_term(import, row, member);
+        deaths_prepare(import, row, member);
     }
     if (is_from_elsewhere(import, row, known))
         values_ignore_consent_copies(import->row_values, import->file_row);

@@ -8,6 +8,7 @@
 #include "client/import/interpret/chapter_column.h"
 #include "client/import/interpret/reading.h"
 #include "client/import/interpret/row_status.h"
+#include "client/import/plan/deaths.h"
 #include "proto/base/date.h"
 #include "proto/members/person.h"
 
@@ -65,6 +66,7 @@ void row_notes_count(struct row_notes *notes, const struct import *import,
     if (member == NULL)
         return;
     count_if(notes, ROW_WITHDRAWN, row_notes_drops_chapter(import), import);
+    count_if(notes, ROW_DECEASED, deaths_is_contradicted(import, row, member), import);
     count_if(notes, ROW_UNSUBSCRIBED,
              columns->mail != COLUMN_NONE && mail_is_refused(import->values[columns->mail]) &&
                  !mail_is_refused(columns_cell(row, columns->mail)) &&
@@ -137,6 +139,16 @@ void row_notes_tell(const struct row_notes *notes, struct import *import)
                      "accept applicants, add a status to the list",
                      count[ROW_PENDING]),
             count[ROW_PENDING], notes->first[ROW_PENDING]);
+    if (count[ROW_DECEASED] > 0)
+        notices_add(
+            &import->notices, 0, NULL, "still-deceased",
+            ngettext("%" PRIu64 " row matches a member who has died, so the membership stays "
+                     "ended. See row %s. If the death is a mistake, edit the member",
+                     "%" PRIu64
+                     " rows match members who have died, so the memberships stay ended. The "
+                     "first is row %s. If a death is a mistake, edit the member",
+                     count[ROW_DECEASED]),
+            count[ROW_DECEASED], notes->first[ROW_DECEASED]);
     if (count[ROW_UNSUBSCRIBED] > 0)
         notices_add(
             &import->notices, 0, NULL, "still-unsubscribed",

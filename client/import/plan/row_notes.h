@@ -15,6 +15,7 @@ enum row_note {
     ROW_LAPSED,       /* a lapsed member, and the row gives no status */
     ROW_PENDING,      /* an applicant, and the row gives no status */
     ROW_UNSUBSCRIBED, /* the row accepts mail, but the member keeps mail=no */
+    ROW_DECEASED,     /* the row has a current member, but the member has died */
     ROW_WITHDRAWN,    /* at HQ, the row drops a chapter that the person has applied to */
     ROW_NOTE_COUNT
 };

@@ -15,6 +15,7 @@ const IDS_PER_PREVIEW = 1000;
 const DATES_LISTED = 4;
 
 addRefusals({
+    "deceased": _("This member has died."),
     "date-passed": _("Choose today or a later date."),
     "not-an-amount": _("Write the amount in digits, such as 25."),
     "never-expires": _("A membership without a paid-until date never expires, so a renewal would shorten it. To set a date, edit the member."),

@@ -10,6 +10,11 @@ const FOR_LIFE = "life";
 
 export const isForLife = (member) => Boolean(member[LIFE]) && !member.expires;
 
+/* A chapter may have a field of its own with this name (proto/members/death.h). */
+const isDate = (text) => /^\d{4}-\d\d-\d\d$/.test(text);
+
+export const hasDied = ({ status, deceased }) => status === "left" && (deceased === "yes" || isDate(deceased));
+
 /* Return a member for display, with "For life" as the value of "Paid until". */
 export const withEnd = (member) => isForLife(member) ? { ...member, expires: FOR_LIFE } : member;
 
@@ -48,7 +53,7 @@ export const standardFields = Object.keys(names);
 /* The fields of a person who joined at headquarters (proto/members/application.h), and the import's own
  * names for a list's columns "Chapter" and "ID". */
 const otherNames = new Map([
-    [LIFE, _("For life")], ["local_group", _("Local group")], ["list_id", _("ID in the list")],
+    [LIFE, _("For life")], ["deceased", _("Deceased")], ["local_group", _("Local group")], ["list_id", _("ID in the list")],
     ["applies_to", _("Chapters applied to")], ["hq_number", _("Member number at headquarters")],
     ["hq_link", _("Link to headquarters")], ["hq_id", _("Record at headquarters")],
     ["hq_version", _("Version at headquarters")], ["hq_erased", _("Erased at headquarters")],
@@ -105,7 +110,7 @@ export function fieldValue(field, value) {
     case "kind":
         return kinds[value] ?? value;
     case "status":
-        return value === "overdue" ? _("Overdue") : statuses[value] ?? value;
+        return { overdue: _("Overdue"), deceased: _("Deceased"), ...statuses }[value] ?? value;
     case "member_class":
         return value && className(value);
     case "hq_link":
@@ -113,6 +118,8 @@ export function fieldValue(field, value) {
     case "mail":
     case "hq_erased":
         return new Map([["yes", _("Yes")], ["no", _("No")]]).get(String(value).toLowerCase()) ?? value;
+    case "deceased":
+        return value === "yes" ? _("Yes") : isDate(value) ? date(value) : value;
     case "language":
         return languageName(value);
     case "country":
@@ -140,10 +147,15 @@ export const answersOf = ({ chapter, hq_version: version, answers }) =>
 export const LINK_NOTE = "chapterd:note";
 
 /* today is the daemon's date, because the browser's may differ. */
-export const shownStatus = ({ status, expires }, today) => status === "active" && expires && expires < today ? "overdue" : status;
+export function shownStatus(member, today) {
+    if (hasDied(member)) {
+        return "deceased";
+    }
+    return member.status === "active" && member.expires && member.expires < today ? "overdue" : member.status;
+}
 
 export const drawStatus = (status, linkNote) =>
-    el("span", { class: `badge ${status}` }, linkNote === "declined" ? _("Declined") : fieldValue("status", status));
+    el("span", { class: `badge ${status}` }, linkNote === "declined" && status !== "deceased" ? _("Declined") : fieldValue("status", status));
 
 /* Leave out the fields that the daemon keeps for an application.  Without a link or a version among the
  * fields, the other names are custom fields. */

@@ -4,7 +4,7 @@ import { fetchClasses } from "./classes.js";
 import { undoButton } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { busy, button, el, fill, replace } from "./dom.js";
-import { fieldName, fieldsOf, isLinked, isTagsField, LIFE, LINK_NOTE, splitTags, textOf, withoutLinkFields } from "./fields.js";
+import { fieldName, fieldsOf, hasDied, isLinked, isTagsField, LIFE, LINK_NOTE, splitTags, statuses, textOf, withoutLinkFields } from "./fields.js";
 import { field, FieldError, markField, unmarkFields } from "./forms.js";
 import { _, n_, number } from "./language.js";
 import { LifeControl } from "./life_control.js";
@@ -97,7 +97,8 @@ function drawGroups(draft, values, facets, classes, page, chapters) {
     const fields = new Set([...editableFields(classes), tags, ...fieldsOf(values), ...[...used, ...values[LISTED]?.keys() ?? []].filter(isOwnField)]);
     const adder = el("div", { class: "add-field" }, button(_("Add a field"), () => addField(draft, adder)));
     const drawField = (name) => {
-        const control = addControl(draft, name, textOf(values, name));
+        const control = addControl(draft, name, textOf(values, name), name === "status" && hasDied(values)
+            ? { options: Object.entries(statuses), hint: _("This member has died. Another status takes the death back.") } : null);
 
         if (values[LISTED]?.has(name)) {
             return control.restrictTo(values[LISTED].get(name));
@@ -111,7 +112,8 @@ function drawGroups(draft, values, facets, classes, page, chapters) {
 
     const isCustom = (name) => name in values && !values.hq_version;
     const isConsent = (name) => facets.fields.some((other) => other.field === name && other.consent);
-    const groups = groupsOf([...fields].filter((name) => !isConsent(name) && (isCustom(name) || isPlainField(name, page))));
+    const groups = groupsOf([...fields].filter((name) => !isConsent(name) && !(name === "deceased" && hasDied(values)) &&
+                                                        (isCustom(name) || isPlainField(name, page))));
 
     return groups.map(({ key, title, fields: names }) => el("section", { class: `card ${key}` },
         el("h2", {}, title),

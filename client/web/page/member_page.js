@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* member_page.js - Show one member with their details and history, or say what became of them. */
-import { approveMembers, chooseChapters, declineMembers, removeMembers, renewMembers, transferMembers } from "./actions.js";
+import { approveMembers, chooseChapters, correctDeath, declineMembers, recordDeath, removeMembers, renewMembers, transferMembers } from "./actions.js";
 import { el, fill, replace } from "./dom.js";
 import { askToErase, erasedHere, showErasure } from "./erasure.js";
-import { drawStatus, fieldName, fieldsOf, isForLife, isLinked, isTagsField, LIFE, shownStatus, splitTags, withEnd } from "./fields.js";
+import { drawStatus, fieldName, fieldsOf, hasDied, isForLife, isLinked, isTagsField, LIFE, shownStatus, splitTags, withEnd } from "./fields.js";
 import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
 import { drawApplications, drawLinkNotes } from "./member_applications.js";
@@ -74,7 +74,7 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
     const erasable = (own || (page.isHq && revoked)) && !page.readOnly;
     const chapter = nameOf(member.chapter);
     const changed = () => redraw(id);
-    const act = (text, work, look) => action(text, () => work({ page, ids: [id], name, member, changed, undated: !member.expires }), look);
+    const act = (text, work, look) => action(text, () => work({ page, ids: [id], name, member, today, changed, undated: !member.expires }), look);
     const notes = el("div", {},
         revoked && el("p", { class: "note" }, fill(_("{chapter} is closed, so this record is not counted or used for mail."), { chapter })),
         !revoked && !own && el("p", { class: "detail" },
@@ -90,7 +90,7 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
            editable && el("div", { class: "tools" }, el("a", { class: "button", href: `#/member/${id}/edit` }, _("Edit")),
                           member.status === "pending"
                               ? !member[LISTED] && [act(_("Decline"), declineMembers), !question && act(_("Approve"), approveMembers, "main")]
-                              : !linkNote && !listRenews(member) && !isForLife(member) && act(_("Renew"), renewMembers, "main"))),
+                              : !linkNote && !hasDied(member) && !listRenews(member) && !isForLife(member) && act(_("Renew"), renewMembers, "main"))),
         notes, reviews,
         el("div", { class: "member-page" },
            el("div", {}, applications, drawDetails(linkNote === "declined" ? { ...member, status: null } : withEnd(member), page),
@@ -99,6 +99,7 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
               el("details", { class: "card screen-only" }, el("summary", {}, _("More actions")),
                  el("div", { class: "more-actions" }, drawDataLink(id),
                     editable && page.isHq && !member[LISTED]?.has("applies_to") && act(_("Choose chapters"), chooseChapters),
+                    editable && (hasDied(member) ? act(_("Take the death back"), correctDeath) : act(_("Record a death"), recordDeath)),
                     editable && [!isLinked(member) && act(_("Transfer"), transferMembers), !member[LISTED] && act(_("Remove"), removeMembers)],
                     erasable && drawEraseButton(id, name))),
               own && el("section", { class: "card" }, el("h2", {}, _("History")), history))));

@@ -16,6 +16,9 @@ export const warnings = {
       + " lapsed members. To count this member, choose \"Active\"."),
     "still-left": _("This person has the status \"Left\" and is not counted. If they are still a member,"
       + " click \"Edit\" and choose \"Active\"."),
+    "still-deceased": _("This member has died, so the membership stays ended. If that is a mistake, take the death back on"
+      + " the member's page."),
+    "correction-waits": _("The status stays \"Left\" until headquarters has received the correction."),
     "overdue": _("The date in \"Paid until\" has passed, so the membership is due to lapse."),
     "end-gained": _("One of the two records has no end date. If this is a life member, tick \"For life\""
       + " after the merge."),

@@ -367,9 +367,9 @@ static void test_deceased_after_many_statuses(void **state)
                        "active = %s\n", word(i));
     }
     add_member("Deceased");
-    read_list(answers, "Reason for leaving");
+    read_list(answers, "deceased");
     assert_string_equal(asked, "");
-    assert_string_equal(from_end(0), "Deceased");
+    assert_string_equal(from_end(0), "yes");
 }
 
 static void test_unknown_consent_after_many_dates(void **state)

@@ -184,8 +184,8 @@ static void test_headers_of_people(void **state)
                      "Suspended member",
                      "A||a@x.org|Yes||No|No", "B|b@x.org||No|No|Yes|No", "C||||||Yes" },
           .canonical = "name|E-mail 1 - Value|email|Do Not Email|No Bulk Emails|Is Deceased|"
-                       "Suspended member|mail|status/A||a@x.org|Yes||No|No|no|/"
-                       "B|b@x.org|b@x.org|No|No|Yes|No||left/C||||||Yes||suspended/",
+                       "Suspended member|mail|status|deceased/A||a@x.org|Yes||No|No|no||/"
+                       "B|b@x.org|b@x.org|No|No|Yes|No||left|yes/C||||||Yes||suspended|/",
           .notices = "columns-read deceased " },
         /* what a column is called does not matter if it is full of addresses */
         { .lines = { "Имя|Почта", "Иван|i@x.org", "Анна|" },
