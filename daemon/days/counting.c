@@ -4,6 +4,7 @@
 #include "daemon/days/home_rule.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/own/history.h"
+#include "daemon/own/join_dates.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/classes.h"
 #include "daemon/records/member_scan.h"
@@ -80,8 +81,12 @@ enum status counting_walk(struct node *node, const struct counting *counting,
         scan.status = home_rule_gather(node, counting, &rule);
     while (member_scan_next(&scan)) {
         struct slice values[TIERS_ALL];
-        const struct member_facts facts = read_row(&scan.row, values);
+        struct member_facts facts = read_row(&scan.row, values);
 
+        /* A chapter that is off or dissolved does not activate those who join. */
+        if (facts.status == MEMBER_PENDING && counting->feed != node->feeds->own &&
+            join_dates_has_begun(values, counting->date))
+            facts.status = MEMBER_ACTIVE;
         if (facts.kind == KIND_NONE || facts.status != MEMBER_ACTIVE)
             continue;
         if (counting->feed == node->feeds->own &&
