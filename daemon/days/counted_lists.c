@@ -306,7 +306,8 @@ static enum status make(struct node *node, const struct day_terms *terms, uint32
                         uint64_t *work)
 {
     const bool by_hq = occasion == FOR_HQS_COUNT;
-    const struct stand_in stand_in = stand_in_of(node, terms->date, feed, record->tally.into);
+    const struct stand_in stand_in =
+        stand_in_of(node, terms->date, feed, by_hq ? record->tally.into : "");
     CLEANUP(making_done)
     struct making making = { .node = node,
                              .terms = terms,
@@ -345,7 +346,7 @@ static enum status make(struct node *node, const struct day_terms *terms, uint32
     mp_writer_init_heap(&making.entries, UINT32_MAX);
     mp_writer_init_heap(&making.homes, UINT32_MAX);
     /* A damaged row must not fail the turn, because the event loop has to repair it. */
-    if ((status = counting_walk(node, &counting, add_present, &making)) != OK ||
+    if ((status = stand_in_walk(&stand_in, &counting, add_present, &making)) != OK ||
         (status = add_former(node, feed, opening, &making)) != OK)
         return status == STORE_DAMAGED ? OK : status;
     *work += making.entries.size / sizeof(struct counted_entry);

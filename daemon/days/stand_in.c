@@ -7,21 +7,30 @@
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
 #include "daemon/own/join_dates.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/restored.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "proto/base/date.h"
 
 struct stand_in stand_in_of(struct node *node, int32_t date, uint32_t feed, const char *into)
 {
     const bool is_merger = into[0] != '\0';
+    const uint32_t named = feeds_find(node, into);
+    const uint32_t receiver = named != NO_PEER ? named : feed;
 
-    return (struct stand_in){
-        .node = node,
-        .code = node->feeds->list[feed]->stored.origin,
-        .rule = { date, year_of_feed(node, is_merger ? feeds_find(node, into) : feed) },
-        .is_merger = is_merger
-    };
+    return (struct stand_in){ .node = node,
+                              .code = node->feeds->list[feed]->stored.origin,
+                              .rule = { date, year_of_feed(node, receiver) },
+                              .is_merger = is_merger,
+                              .receiver = receiver,
+                              .takes_moved = is_merger && node->self->is_hq &&
+                                             receiver != node->feeds->own &&
+                                             calendar_is_opened(calendar_of(node), date) &&
+                                             restored_get(node).went_back_s >=
+                                                 (uint64_t)date_midnight(date) };
 }
 
 enum status stand_in_includes(const struct stand_in *stand_in,
@@ -38,12 +47,51 @@ enum status stand_in_includes(const struct stand_in *stand_in,
         return NOT_FOUND;
     if (join_dates_of(member->values) > stand_in->rule.date)
         return NOT_FOUND;
-    if (!stand_in->is_merger)
+    if (!stand_in->is_merger || stand_in->takes_moved)
         return OK;
     const struct trail_stop here = trail_at(stand_in->code, member->id);
     const enum status status = trail_has_moved(stand_in->node, &here, &has_moved);
 
     return has_moved ? NOT_FOUND : status;
+}
+
+struct moved_walk {
+    const struct stand_in *stand_in;
+    counting_visit *visit;
+    void *context;
+};
+
+/* Visit a member of the receiver under their former id, if the dissolved chapter's feed has lost
+ * them. */
+static enum status visit_moved(void *context, const struct counted_member *member)
+{
+    const struct moved_walk *walk = context;
+    struct node *node = walk->stand_in->node;
+    struct trail_stop stop =
+        trail_at(node->feeds->list[walk->stand_in->receiver]->stored.origin, member->id);
+    struct counted_member former = *member;
+    bool is_member = false;
+
+    if (!trail_go_back(node, &stop) || strcmp(stop.chapter, walk->stand_in->code) != 0)
+        return OK;
+    const enum status status = trail_is_member(node, &stop, &is_member);
+
+    former.id = stop.member;
+    former.seq = 0;
+    return status != OK || is_member ? status : walk->visit(walk->context, &former);
+}
+
+enum status stand_in_walk(const struct stand_in *stand_in, const struct counting *counting,
+                          counting_visit *visit, void *context)
+{
+    const enum status status = counting_walk(stand_in->node, counting, visit, context);
+    struct counting at_receiver = *counting;
+
+    if (status != OK || !stand_in->takes_moved)
+        return status;
+    at_receiver.feed = stand_in->receiver;
+    return counting_walk(stand_in->node, &at_receiver, visit_moved,
+                         &(struct moved_walk){ stand_in, visit, context });
 }
 
 struct adding {
@@ -96,7 +144,7 @@ enum status stand_in_count(struct node *node, const struct day_terms *terms, uin
         (void)slice_copy_text(slice_of_text(into), out->tally.into, CODE_SIZE);
     }
     out->claimed.known = true;
-    return counting_walk(node, &counting, add_member, &adding);
+    return stand_in_walk(&adding.stand_in, &counting, add_member, &adding);
 }
 
 enum status stand_in_put(struct node *node, struct tally_record *record)

@@ -16,6 +16,8 @@ struct stand_in {
     const char *code;
     struct lapse_rule rule; /* in a merger, with the receiver's grace period */
     bool is_merger;
+    uint32_t receiver;
+    bool takes_moved; /* a restore has lost HQ's knowledge of who had moved by the date */
 };
 
 /* `into` is the receiver of a dissolved chapter's members, or "". */
@@ -23,6 +25,10 @@ struct stand_in stand_in_of(struct node *node, int32_t date, uint32_t feed, cons
 /* Return OK if an active member is counted, and NOT_FOUND if not. */
 enum status stand_in_includes(const struct stand_in *stand_in,
                               const struct counted_member *member) MUST_CHECK;
+/* Visit the chapter's active members like counting_walk().  After a restore, also visit those of
+ * a merger who are only at the receiver by now. */
+enum status stand_in_walk(const struct stand_in *stand_in, const struct counting *counting,
+                          counting_visit *visit, void *context) MUST_CHECK;
 /* Count the members that this node holds now.  Any node may call this function. */
 enum status stand_in_count(struct node *node, const struct day_terms *terms, uint32_t feed,
                            const char *into, struct tally_record *out) MUST_CHECK;

@@ -5,6 +5,7 @@ HQ's count of a chapter goes by the end dates."""
 import csv
 
 import outsider
+import restores
 from dated import Dated
 from federation import CLEARED, main, wait_until
 from support import equal
@@ -94,6 +95,31 @@ def test_each_member_counts_once():
         outsider.compare(hq, DAY)
 
 
+def test_hq_is_restored_after_the_members_have_moved():
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        declare(hq)
+        for name in ("Early", "Late"):
+            add(lu, name)
+        f.hq_has_all()
+        hq.ctl("chapters", "dissolve", "lu", "--into", "fr")
+        f.nodes.pop("lu").stop()
+        offered = offers(fr, 2)
+        restores.save(hq)
+        fr.ctl("members", "transfers", "accept", offered["Early"])
+        f.pass_to(DAY)
+        f.signed(DAY)
+        fr.ctl("members", "transfers", "accept", offered["Late"])
+        f.hurry_until(lambda: not fr.json("members", "list", "--chapter", "lu"), CLEARED, "the purge")
+        f.agree()
+        restores.go_back(hq)
+        restores.recover(hq)
+        f.hurry_until(lambda: hq.ctl("days", "close", DAY, check=False)[0] == 0, CLEARED,
+                      "HQ closes the date")
+        equal(homes(hq), [("Early", "fr"), ("Late", "fr")])
+        equal(owed(hq.json("dues", DAY)), {"fr": 12000})
+
+
 def test_a_silent_chapter_is_counted_by_its_end_dates():
     with Dated() as f:
         hq, fr, de = f.hq, f.join("fr"), f.join("de")
@@ -114,4 +140,5 @@ def test_a_silent_chapter_is_counted_by_its_end_dates():
 
 
 if __name__ == "__main__":
-    main(test_each_member_counts_once, test_a_silent_chapter_is_counted_by_its_end_dates)
+    main(test_each_member_counts_once, test_hq_is_restored_after_the_members_have_moved,
+         test_a_silent_chapter_is_counted_by_its_end_dates)
