@@ -8,6 +8,8 @@
 #include <ctype.h>
 #include <stdio.h>
 
+#define VALUE_SIZE_MAX (PAYMENT_TEXT_MAX + 64)
+
 /* What HQ has set for one date. */
 struct declared {
     bool has_due, has_instructions;
@@ -49,7 +51,7 @@ enum status payment_get(struct node *node, int32_t date, struct payment *out)
 
 static enum status publish(struct node *node, int32_t date, const struct declared *declared)
 {
-    uint8_t value[PAYMENT_TEXT_MAX + 64];
+    uint8_t value[VALUE_SIZE_MAX];
     struct mp_writer writer;
     enum status status;
 
@@ -69,13 +71,49 @@ static enum status publish(struct node *node, int32_t date, const struct declare
     return turn_check(node, status);
 }
 
+/* Give the new instructions to the later dates that only repeat the former ones.  Returns
+ * TOO_LARGE unless the feed has room for all of them, and for `date` itself. */
+static enum status correct_later(struct node *node, int32_t date, const char *former,
+                                 const char *instructions)
+{
+    const struct calendar *calendar = calendar_of(node);
+    int32_t dates[CALENDAR_DAYS_MAX];
+    struct declared declared;
+    size_t count = 0;
+    enum status status;
+
+    for (size_t i = 0; i < calendar->count; i++) {
+        if (calendar->list[i].date <= date)
+            continue;
+        if ((status = read_declared(node, calendar->list[i].date, &declared)) != OK)
+            return status;
+        if (!declared.has_instructions)
+            continue;
+        if (strcmp(declared.payment.instructions, former) != 0)
+            break;
+        dates[count++] = calendar->list[i].date;
+    }
+    status = count == 0 ? OK : publish_make_room(node, count + 1, (count + 1) * VALUE_SIZE_MAX);
+    for (size_t i = 0; i < count && status == OK; i++) {
+        if ((status = read_declared(node, dates[i], &declared)) != OK)
+            return status;
+        memcpy(declared.payment.instructions, instructions, strlen(instructions) + 1);
+        status = publish(node, dates[i], &declared);
+    }
+    return status;
+}
+
 enum status payment_set(struct node *node, int32_t date, const int32_t *due,
                         const struct slice *instructions)
 {
     struct declared declared;
     struct payment *payment = &declared.payment;
-    const enum status status = read_declared(node, date, &declared);
+    struct payment former;
+    enum status status;
 
+    if ((status = payment_get(node, date, &former)) != OK ||
+        (status = read_declared(node, date, &declared)) != OK)
+        return turn_check(node, status);
     if (due != NULL) {
         declared.has_due = true;
         payment->due = *due;
@@ -83,6 +121,10 @@ enum status payment_set(struct node *node, int32_t date, const int32_t *due,
     if (instructions != NULL)
         declared.has_instructions =
             slice_copy_text(*instructions, payment->instructions, sizeof payment->instructions);
+    if (instructions != NULL && strcmp(former.instructions, payment->instructions) != 0)
+        status = correct_later(node, date, former.instructions, payment->instructions);
+    if (status == TOO_LARGE)
+        return status;
     return status == OK ? publish(node, date, &declared) : turn_check(node, status);
 }
 

@@ -23,8 +23,8 @@ struct payment {
 /* Read a date's details.  Without instructions of its own, it has those of the latest earlier
  * date that has some. */
 enum status payment_get(struct node *node, int32_t date, struct payment *out) MUST_CHECK;
-/* Publish the details that are not NULL, and keep the others.  Returns TOO_LARGE, without doing
- * anything, if HQ's feed is full. */
+/* Publish the details that are not NULL, and keep the others.  Later dates that had the same
+ * instructions follow.  Returns TOO_LARGE, without doing anything, if HQ's feed is full. */
 enum status payment_set(struct node *node, int32_t date, const int32_t *due,
                         const struct slice *instructions) MUST_CHECK;
 /* Forget the details of a date that is withdrawn. */
