@@ -137,36 +137,48 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
         equal(roll(fr), set(paid))
 
 
+def count_without_hq(f, node, date, missing=()):
+    """Let a stopped chapter count by what it knew, after HQ has opened the date."""
+    f.pass_to(date)
+    f.signed(date, missing=[node.code, *missing])
+    f.hq.stop()
+    node.start().add(name="Later", status="pending")
+    f.hq.start()
+    return f.signed(date, missing)
+
+
 def test_hq_uses_its_own_count_by_class():
+    """fr counts before it learns that HQ has declared the class of one member again."""
     with Dated() as f:
         hq, fr = f.hq, f.join("fr")
         hq.ctl("classes", "set", "student=vote")
-        hq.ctl("days", "declare", DAY, "--currency", "EUR", "--rate", "individual=10", "student=0")
         f.agree()
-        members = fill(fr, 3)
+        fill(fr, 2)
+        fill(fr, 1, member_class="student")
+        hq.ctl("classes", "set", "student=")
+        hq.ctl("days", "declare", DAY, "--for", "report")
         f.agree()
+        f.hq_has_all()
         fr.stop()
+        hq.ctl("classes", "set", "student=vote")
+        hq.ctl("days", "declare", DAY, "--currency", "EUR", "--rate", "individual=10", "student=0")
         f.join("lu", start=False)
         hq.ctl("days", "declare", DAY, "--paid-up")
         day = hq.json("days", "show", DAY)
         equal(day["without_classes"], [])
         equal(day["former_rates"][0]["rates"], day["rates"])
-        hq.stop()
-        fr.start().ctl("members", "edit", members[0], "member_class=student")
-        fr.stop()
-        hq.start()
-        f.pass_to(DAY)
-        f.signed(DAY, missing=["fr", "lu"])
-        fr.start()
-        at_hq = column(f.signed(DAY, missing=["lu"]), "classes_at_hq")
-        equal(by_class({"classes": at_hq["fr"]}), {None: (3, 0)})
-        has(hq.ctl("days", "show", DAY)[1], "fr signed none 2 (0 expired), student 1",
-            "HQ counted none 3")
-        equal(hq.ask("dues.estimate", date=DAY)["total"], 2000)
-        equal(hq.ask("dues.estimate", date=DAY, without=["fr"])["total"], 3000)
+        day = count_without_hq(f, fr, DAY, ["lu"])
+        equal(by_class({"classes": column(day, "classes_at_hq")["fr"]}),
+              {None: (2, 0), "student": (1, 0)})
+        row, = (row for row in day["review"] if row["chapter"] == "fr")
+        equal((row["reasons"], row["members"] - row["undated"]), (["classes-differ"], 1))
+        has(hq.ctl("days", "show", DAY)[1], "fr signed none 3",
+            "HQ counted none 2 (0 expired), student 1")
+        equal(hq.ask("dues.estimate", date=DAY)["total"], 3000)
+        equal(hq.ask("dues.estimate", date=DAY, without=["fr"])["total"], 2000)
         hq.ctl("days", "close", DAY, "--without", "fr,lu")
         f.agree(without=["lu"])
-        equal(fr.json("dues", DAY, "fr")["total"], 3000)
+        equal(fr.json("dues", DAY, "fr")["total"], 2000)
 
 
 def test_a_dropped_class_stays_without_a_vote():
@@ -252,6 +264,11 @@ def test_payment_details():
         equal(hq.json("days", "declare", LATER, "--payment", "")["payment"], None)
         hq.ctl("days", "withdraw", LATER)
         equal(hq.json("days", "declare", LATER, *rates)["payment"], later["payment"])
+        for own, wanted in (later["payment"], "New bank"), ("Cash", "Cash"):
+            hq.ctl("days", "declare", DAY, "--payment", later["payment"])
+            hq.ctl("days", "declare", LATER, "--payment", own)
+            hq.ctl("days", "declare", DAY, "--payment", "New bank")
+            equal(hq.json("days", "show", LATER)["payment"], wanted)
 
 
 if __name__ == "__main__":

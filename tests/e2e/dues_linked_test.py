@@ -103,10 +103,9 @@ def test_hq_checks_and_counts_linked_members():
         f.signed(DAY, missing=["de", "fr"])
         fr.start()
         f.signed(DAY, missing=["de"])
-        has(hq.ctl("days", "show", DAY)[1], "fr signed none 3 (1 expired, 3 linked, 3 billed",
-            "HQ counted none 2 (1 expired, 2 linked, 2 billed")
-        day = hq.json("days", "close", DAY, "--without", "de,fr")
-        equal((day["memberships"], day["linked"]), (7, 4))
+        refused(hq, ["days", "close", DAY, "--without", "de,fr"], "fr has signed")
+        day = hq.json("days", "close", DAY, "--without", "de")
+        equal((day["memberships"], day["linked"]), (8, 5))
         dues = hq.json("dues", DAY)
         equal(by_chapter(dues, "amount"), {"de": 2000, "fr": 0})
         equal(by_chapter(dues, "lapses_waiting"), {"de": 1, "fr": 0})

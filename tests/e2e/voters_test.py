@@ -250,7 +250,7 @@ def test_voters_get_other_records():
         says(fr, ["members", "list", "--removed"], "Spouse")
 
 
-def test_only_what_differs_is_in_doubt():
+def test_a_newer_tally_is_not_in_doubt():
     with Dated(begins="2031-12-20 12:00") as f:
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
         declare(f)
@@ -279,7 +279,8 @@ def test_only_what_differs_is_in_doubt():
         de.ctl("source", "run", check=False)
         f.hurry_until(lambda: hq.ask("counts").get("stale_lists"), MENDED, "HQ hears of it")
         day = hq.json("days", "close", DAY)
-        equal(review(day), {"fr": (["classes-differ"], 0, 0, 0, 1, 1000)})
+        equal(review(day), {})
+        check("Late" in names(hq), "a renewal before the date gives no vote")
         check("members" not in day["chapters"][0]["classes"][0], "these would not go by home")
 
 
@@ -312,4 +313,4 @@ if __name__ == "__main__":
     main(test_review_and_list, test_hq_is_off_and_chapters_withhold,
          test_blank_end_dates_are_not_withheld,
          test_a_stopped_list_is_remembered, test_a_restored_hq_knows_what_is_uncertain,
-         test_voters_get_other_records, test_only_what_differs_is_in_doubt)
+         test_voters_get_other_records, test_a_newer_tally_is_not_in_doubt)

@@ -82,15 +82,24 @@ uint64_t day_classes_difference(struct breakdown own, struct breakdown hqs, bool
     return breakdown_sum(out, HQ_LINK_NONE, NULL).active;
 }
 
-/* Lapses that HQ had not received when it counted do not change the number of paid-up
- * members. */
+/* Return how many members may have changed between the states of two counts.  HQ's has no epoch
+ * if HQ has applied dates to it. */
+static uint64_t changes_between(const struct tally *own, const struct tally *hqs)
+{
+    if (hqs->epoch != 0 && hqs->epoch != own->epoch)
+        return UINT64_MAX;
+    return own->seq > hqs->seq ? own->seq - hqs->seq : hqs->seq - own->seq;
+}
+
+/* Each change that only one side had when it counted explains one member.  Lapses do not change
+ * the number of paid-up members. */
 static bool contradicts(const struct day_terms *terms, struct breakdown own,
-                        struct breakdown hqs)
+                        struct breakdown hqs, uint64_t changes)
 {
     struct breakdown difference;
 
-    return day_classes_difference(own, hqs, true, &difference) != 0 &&
-           day_classes_difference(own, hqs, terms->paid_up, &difference) != 0;
+    return day_classes_difference(own, hqs, true, &difference) > changes &&
+           day_classes_difference(own, hqs, terms->paid_up, &difference) > changes;
 }
 
 bool day_classes_differ(struct node *node, const struct day_terms *terms,
@@ -107,7 +116,8 @@ bool day_classes_differ(struct node *node, const struct day_terms *terms,
     (void)tally_breakdown(record, &own);
     return (needs_breakdown(terms) ||
             breakdown_linked(&own, NULL) + breakdown_linked(out_hqs, NULL) != 0) &&
-           contradicts(terms, own, *out_hqs);
+           contradicts(terms, own, *out_hqs,
+                       changes_between(&record->tally, &draft.record.tally));
 }
 
 void day_classes_write(struct mp_writer *writer, const char *key,
