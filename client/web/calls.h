@@ -77,7 +77,7 @@
     X("offices.remove", "id", true)                                                            \
     X("review.answer", "id answer field cells", true)                                          \
     X("review.list", "member cursor", false)                                                   \
-    X("roll.list", "date doubts chapter cursor", false)                                        \
+    X("roll.list", "date doubts all id chapter cursor", false)                                 \
     X("source.answer", "fields", true)                                                         \
     X("source.report", "", true) /* only for those who may answer it */                        \
     X("status", "chapter", false)                                                              \

@@ -12,6 +12,7 @@ from xml.etree import ElementTree
 from browser import browser_of, run
 from dated import Dated
 from days_test import equal, fill
+from dues_classes_test import count_without_hq
 from dues_linked_test import RATES, join_both
 from federation import Federation, check, wait_until
 from page_server import page_of
@@ -205,7 +206,6 @@ def declare_with_classes(browser):
     browser.press("Declare a count date")
     browser.choose("#field-date", VOTE)
     browser.choose("#field-purpose", "election")
-    browser.type("#field-grace_days", "0")
     check(not browser.sees("#field-individual").is_displayed(), "an election shows rates")
     browser.press("Only paid-up members", "dialog label")
     browser.press("Also charge dues", "dialog label")
@@ -242,7 +242,7 @@ def check_linked_members(f, fr, browser):
     f.agree()
     browser.open("day/%s/certificate" % when)
     browser.sees(".certified", "had 11 active members")
-    browser.sees(".certificate tbody tr:last-child", "-2")
+    browser.sees(".certificate .hint", "shown once, in their home chapter")
     browser.sees(".certificate tfoot", "11")
     browser.press("Include the classes and the dues")
     browser.sees(".certified", "had 11 active members")
@@ -278,22 +278,21 @@ def test_classes_and_payment():
     with Dated() as f:
         fr = f.join("fr")
         f.hq.ctl("classes", "set", "student=no-vote")
+        f.hq.ctl("members", "year", "grace_days=30")
         f.agree()
         fill(fr, 3)
-        student = fill(fr, 1, member_class="student")[0]
+        fill(fr, 1, member_class="student")
         fill(fr, 6, expires="2031-06-27")
+        f.hq.ctl("classes", "set", "student=")
+        f.hq.ctl("days", "declare", VOTE, "--for", "election", "--paid-up")
         f.agree()
+        f.hq_has_all()
+        fr.stop()  # so it counts without the class
+        f.hq.ctl("classes", "set", "student=no-vote")
+        f.hq.ctl("days", "withdraw", VOTE)
         with browser_of(f.hq) as browser:
             declare_with_classes(browser)
-            fr.stop()
-            f.hq.stop()
-            fr.start().ctl("members", "edit", student, "member_class=")
-            fr.stop()
-            f.hq.start()
-            f.pass_to(VOTE)
-            f.signed(VOTE, missing=["fr"])
-            fr.start()
-            f.signed(VOTE)
+            count_without_hq(f, fr, VOTE)
             browser.open("day/%s?again" % VOTE)
             browser.sees(".day-notes", "paid-up members: No class 4. From the changes")
             browser.press("Close this count date")
@@ -463,7 +462,7 @@ def test_election():
             _, proof = browser.download(lambda: browser.press("Download the proof"))
             equal(proof.decode(), fr.ctl("roll", "prove", VOTE, ann)[1])
             browser.choose("#field-proof", proof.decode())
-            browser.sees(".proof .verdict", "Valid: number")
+            browser.sees(".proof .verdict", "Valid: a voter on the roll of")
             browser.fits("election")
             browser.choose("#field-proof", fr.ctl("roll", "prove", JULY, ann)[1])
             browser.sees(".proof .verdict", "for another election")

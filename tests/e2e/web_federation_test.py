@@ -167,9 +167,9 @@ def read_the_certificate(f, browser):
     f.signed("2031-07-01")
     f.hq.ctl("days", "close", "2031-07-01")
     browser.open("day/2031-07-01/certificate/detailed")
-    browser.sees(".certificate tr", "Headquarters (everyone who joined there)")
-    browser.sees(".certificate tr", "Minus those people's memberships in chapters")
-    browser.fits("certificate-repeats")
+    browser.sees(".certificate tr", "Headquarters (direct members)")
+    browser.sees(".certificate .hint", "shown once, in their home chapter")
+    browser.fits("certificate-homes")
 
 
 def test_linked_members():

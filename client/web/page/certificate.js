@@ -2,12 +2,12 @@
 /* certificate.js - Show a closed count date's certificate in a form that a board can read and print.
  *
  * The server verifies the signed file, and sends it together with the figures that it read from it.
- * Only the chapters' names and the warnings come from elsewhere, and the page says so. */
+ * Only the chapters' names, the homes and the warnings come from elsewhere, and the page says so. */
 import { moneyOf } from "./amounts.js";
 import { drawClasses, hasClasses } from "./day_classes.js";
 import { drawNotes, note, noteChapters, noteClosedTwice, notesOfExpired, notesOfSigning,
          notesOfVoters } from "./day_notes.js";
-import { countColumns, describeRates, longDate } from "./day_terms.js";
+import { byHome, countColumns, describeRates, longDate } from "./day_terms.js";
 import { button, el, fill, replace } from "./dom.js";
 import { _, date, n_, number } from "./language.js";
 import { backLink, heading, save } from "./pieces.js";
@@ -17,22 +17,24 @@ import { table } from "./table.js";
 
 const inGroups = (hex) => el("span", { class: "fingerprint" }, hex.match(/.{4}/g).join(" "));
 
-/* A person who joined through headquarters is in several rows, so a last row subtracts the repetitions. */
-function drawChapters(certificate, hasLinked, nameOf, money) {
-    const repeated = (certificate.members ?? certificate.memberships) - certificate.memberships;
-    const total = repeated === 0 ? certificate : { members: certificate.members, memberships: certificate.members };
-    const hqName = hasLinked ? _("Headquarters (everyone who joined there)") : directMembers;
+/* Give the certificate's rows the figures of the date's page, which has each person once. */
+function withHomes({ rows, date: when }, day) {
+    const figuresOf = ({ members, members_by_kind }) => byHome({ members, members_by_kind });
+
+    return { ...figuresOf(day), date: when,
+             rows: rows.map((row) => ({ ...row, ...figuresOf(day.chapters.find(({ chapter }) => chapter === row.chapter)) })) };
+}
+
+function drawChapters(total, nameOf, money) {
     const signer = ({ chapter, counted_by: by }) => chapter &&
         (by === "hq" || chapter === "hq" ? _("Headquarters") : _("The chapter"));
 
-    return table(`${_("Certificate")} ${certificate.date}`, [
-        [_("Chapter"), ({ chapter, title = _("Total") }) => chapter === undefined ? title
-            : chapter === "hq" ? hqName : [el("bdi", {}, nameOf(chapter)), ` (${chapter})`]],
+    return table(`${_("Certificate")} ${total.date}`, [
+        [_("Chapter"), ({ chapter }) => chapter === undefined ? _("Total")
+            : chapter === "hq" ? directMembers : [el("bdi", {}, nameOf(chapter)), ` (${chapter})`]],
         [_("Signed by"), signer, "detail"], ...countColumns(total),
         money && [_("Dues"), ({ amount }) => Number.isInteger(amount) && money.format(amount), "figure"],
-    ], [...certificate.rows].sort(hqLast).concat(
-        repeated === 0 ? [] : { title: _("Minus those people's memberships in chapters"), memberships: repeated }),
-    { total });
+    ], [...total.rows].sort(hqLast), { total });
 }
 
 async function drawCertificate(certificate, fileName, day, nameOf) {
@@ -41,6 +43,8 @@ async function drawCertificate(certificate, fileName, day, nameOf) {
     const countsTwice = day.linked > 0 && certificate.members === null &&
         note(_("This figure counts a person who joined through headquarters once there and again at each chapter."
           + " The certificate that includes the classes and the dues counts each person once."));
+    const shown = countsTwice ? certificate : withHomes(certificate, day);
+    const showsHomes = shown.rows.some((row, at) => row.memberships !== certificate.rows[at].memberships);
     const warnings = drawNotes(countsTwice, noteClosedTwice(day), notesOfSigning(day, nameOf),
                                notesOfExpired(day, [], nameOf),
         day.members_expired > 0 && note(n_("{count} of these members is overdue.", "{count} of these members are overdue.",
@@ -61,8 +65,9 @@ async function drawCertificate(certificate, fileName, day, nameOf) {
            noteChapters(_("Headquarters counted on behalf of: {names}."), certificate.counted_by_hq, nameOf)),
         !certificate.federation_compared && drawNotes(el("span", {}, _("It could not be confirmed that this"
           + " certificate belongs to your federation. Compare its fingerprint with one that you trust."))),
-        drawChapters(countsTwice ? certificate : { ...certificate, members }, day.linked > 0, nameOf,
-                     certificate.currency && await moneyOf(certificate.currency)),
+        drawChapters(shown, nameOf, certificate.currency && await moneyOf(certificate.currency)),
+        showsHomes && el("p", { class: "hint" }, _("People who joined through headquarters are shown once, in their home"
+          + " chapter. The signed file has the same total, but its rows list each of their memberships.")),
         certificate.currency && el("p", {}, fill(_("Dues rates: {rates}"), { rates: await describeRates(certificate) })),
         drawClasses(certificate), drawNotes(notesOfVoters(certificate)),
         el("p", { class: "hint" }, _("The certificate does not prove that each member is a real person, that"

@@ -5,7 +5,7 @@ import { drawClasses } from "./day_classes.js";
 import { closeDay, editDay, editPayment, withdrawDay } from "./day_dialogs.js";
 import { drawNotes, noteClosedTwice, notesOfRates, notesOfVoters } from "./day_notes.js";
 import { drawReview } from "./day_review.js";
-import { countColumns, describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
+import { byHome, countColumns, describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
 import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { askDues, askDuesOf, drawAllDues, drawDuesCard } from "./dues.js";
@@ -47,10 +47,6 @@ function explainCount(day, row) {
                { count: number(row.changed_since) })
         : _("It could not be compared with the member list."));
 }
-
-/* Show each person at their home, in place of the memberships. */
-const byHome = (row) => ({ ...row, individuals: 0, organizations: 0, affiliates: 0, ...row.members_by_kind,
-                           memberships: row.members });
 
 function drawCounts(day, nameOf) {
     const votersIn = (code) =>
@@ -156,7 +152,7 @@ async function askDay(when, page) {
 export async function showDay(main, page, when) {
     const nameOf = await chapterNames();
     const [summary, election, tables] = [el("div", {}), el("div", {}), el("div", {})];
-    let electionState = "";
+    let [electionState, votersState, parts] = ["", "", null];
     let newest = 0;
 
     const redraw = async () => {
@@ -166,7 +162,9 @@ export async function showDay(main, page, when) {
         const dues = day.currency && await drawDues(day, page).catch(trouble);
         const rows = day.review?.filter((row) => page.isHq || (row.chapter === page.chapter && !day.closed));
         const review = await drawReview({ ...day, review: rows }, nameOf, page.isHq);
-        const state = day.for === "election" ? `${day.opened} ${day.closed} ${hasRoll(day, page)} ${day.missing.length > 0}` : "";
+        const state = day.for === "election" ? JSON.stringify(
+            [day.opened, day.closed, hasRoll(day, page), day.missing.length > 0, day.organizations + day.affiliates > 0]) : "";
+        const voters = JSON.stringify(day.voter_list);
 
         if (turn !== newest) {
             return;
@@ -178,9 +176,12 @@ export async function showDay(main, page, when) {
             day.closed && review]);
         /* The election has fields, so it is drawn again only when its parts change. */
         if (state !== electionState) {
-            electionState = state;
-            replace(election, state && [await drawElectionSteps(day, page, nameOf),
-                                        day.opened && await drawElection(day, page, nameOf)]);
+            [electionState, votersState] = [state, voters];
+            parts = state && day.opened && await drawElection(day, page, nameOf);
+            replace(election, state && [await drawElectionSteps(day, page, nameOf), parts?.drawn]);
+        } else if (voters !== votersState && parts) {
+            votersState = voters;
+            await parts.refresh();
         }
     };
 

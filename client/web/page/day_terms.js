@@ -67,6 +67,10 @@ export async function describeRates({ currency, rates, paid_up: paidUp }) {
             ...paidUp ? [_("only for paid-up members")] : []].join(", ");
 }
 
+/* Show each person at their home, in place of the memberships. */
+export const byHome = (row) => ({ ...row, individuals: 0, organizations: 0, affiliates: 0, ...row.members_by_kind,
+                                  memberships: row.members });
+
 /* Make the columns for the numbers of members.  Types that nobody has are left out. */
 export function countColumns(total) {
     const used = types.filter(({ key }) => total[key] > 0);

@@ -5,13 +5,14 @@
 import { sumOf } from "./chapters.js";
 import { drawNotes, note, noteChapters } from "./day_notes.js";
 import { types } from "./day_terms.js";
-import { button, el, fill, replace } from "./dom.js";
+import { el, fill, replace } from "./dom.js";
 import { kinds } from "./fields.js";
 import { field, markField, unmarkFields } from "./forms.js";
 import { _, date, n_, number } from "./language.js";
 import { memberSearch } from "./member_search.js";
 import { action, trouble } from "./message.js";
 import { figures, save } from "./pieces.js";
+import { recall, remember } from "./preferences.js";
 import { ask, download } from "./server.js";
 
 /* Return a function that fills place with the result of draw().  Only its latest call counts, and the
@@ -48,7 +49,8 @@ export const titleOfVoters = ({ voters }) =>
 function quorumPart({ day, nameOf, voting }) {
     const result = el("div", { role: "status" });
     const share = field("share", _("Quorum in your bylaws"),
-                        { hint: _("A percentage such as 10%, or a fraction such as 2/3") });
+                        { value: recall(`quorum ${day.date}`),
+                          hint: _("A percentage such as 10%, or a fraction such as 2/3") });
     const input = share.querySelector("input");
     const compute = (text) => ask("roll.quorum", { date: day.date, kinds: voting(), share: text });
     const refresh = refresher(result, async (isNewest) => {
@@ -73,39 +75,77 @@ function quorumPart({ day, nameOf, voting }) {
                             + " count. Only the chapter itself can tell."), all.roll_in_doubt, nameOf))];
     });
 
-    input.addEventListener("input", refresh);
+    input.addEventListener("input", () => {
+        remember(`quorum ${day.date}`, input.value);
+        refresh();
+    });
     return { refresh, drawn: [share, result] };
 }
 
-function lookUpPart({ day, page, voting }) {
+const sayMayNotVote = (name, ...why) => drawVerdict(false, fill(_("{name} may not vote."), { name }), " ", why);
+
+/* Offer a proof of this node's roll.  askPlace() resolves to the answer of "roll.look_up". */
+function drawProof({ day, page }, askPlace) {
+    const saveProof = async () => {
+        const { number: serial, proof } = await askPlace();
+
+        if (proof === null) {
+            throw new Error(_("There is no proof for this record, because another record of the person was counted."));
+        }
+        save(`proof-${day.date}-${page.chapter}-${serial}.txt`, new Blob([proof, "\n"]));
+    };
+
+    return !page.readOnly && [action(_("Download the proof"), saveProof), el("p", { class: "hint" },
+        _("Anyone who holds the proof can use it. Give it only to this member."))];
+}
+
+async function lookUpOnRoll(election, { id, name }) {
+    const { day, page, voting } = election;
+    const place = await ask("roll.look_up", { date: day.date, id });
+
+    if (place.number === null) {
+        return drawVerdict(false, fill(day.paid_up || day.no_vote.length > 0 || hasLinked(day, page)
+            ? _("{name} may not vote here: not a member of this chapter with a right to vote when the count"
+              + " date began.")
+            : _("{name} may not vote here: not an active member of this chapter when the count date began."), { name }), " ",
+                           hasLinked(day, page) && [sayLinkedVote, " "],
+                           _("For someone who was transferred here since then, ask the former chapter."));
+    }
+    if (!voting().includes(place.kind)) {
+        return sayMayNotVote(name, sayOtherType(place.kind));
+    }
+    return [drawVerdict(true, fill(_("{name} may vote, as number {number} on the roll."), { name, number: place.number })),
+            drawProof(election, () => place)];
+}
+
+/* Any record of a person leads to the same row of the list of all voters. */
+async function lookUpInList(election, { id, chapter, name }) {
+    const { day, page, nameOf, voting } = election;
+    const { members: [voter], voter_list: list } = await ask("roll.list", { date: day.date, all: true, id, chapter });
+
+    if (voter === undefined && list.chapters.some((row) => row.chapter === chapter && row.withholds)) {
+        return drawVerdict(false, fill(_("The voters of {chapter} are not in the list. Ask that chapter whether {name}"
+          + " may vote."), { name, chapter: nameOf(chapter) }));
+    }
+    if (voter === undefined) {
+        return sayMayNotVote(name, _("This person was not a member with a right to vote when the count date began."));
+    }
+    if (!voting().includes(voter.kind)) {
+        return sayMayNotVote(name, sayOtherType(voter.kind));
+    }
+    return [drawVerdict(true, fill(_("{name} may vote, as number {number} in the list of all voters."),
+                                   { name, number: voter.number })),
+            hasRoll(day, voter) && (voter.chapter === page.chapter
+                ? drawProof(election, () => ask("roll.look_up", { date: day.date, id: voter.id }))
+                : el("p", { class: "hint" }, fill(_("For a proof, ask {chapter}."), { chapter: nameOf(voter.chapter) })))];
+}
+
+function lookUpPart(election) {
+    const { isHq, chapter } = election.page;
     const result = el("div", { role: "status" });
     let member = null;
 
-    const refresh = refresher(result, async () => {
-        if (member === null) {
-            return null;
-        }
-        const { id, name } = member;
-        const place = await ask("roll.look_up", { date: day.date, id });
-        const saveProof = () => save(`proof-${day.date}-${page.chapter}-${place.number}.txt`,
-                                     new Blob([place.proof, "\n"]));
-
-        if (place.number === null) {
-            return drawVerdict(false, fill(day.paid_up || day.no_vote.length > 0 || hasLinked(day, page)
-                ? _("{name} may not vote here: not a member of this chapter with a right to vote when the count"
-                  + " date began.")
-                : _("{name} may not vote here: not an active member of this chapter when the count date began."), { name }), " ",
-                               hasLinked(day, page) && [sayLinkedVote, " "],
-                               _("For someone who was transferred here since then, ask the former chapter."));
-        }
-        if (!voting().includes(place.kind)) {
-            return drawVerdict(false, fill(_("{name} may not vote."), { name }), " ", sayOtherType(place.kind));
-        }
-        return [drawVerdict(true, fill(_("{name} may vote, as number {number} on the roll."),
-                                       { name, number: place.number })),
-                place.proof && [button(_("Download the proof"), saveProof), el("p", { class: "hint" },
-                    _("Anyone who holds the proof can use it. Give it only to this member."))]];
-    });
+    const refresh = refresher(result, async () => member && (isHq ? lookUpInList : lookUpOnRoll)(election, member));
     const choose = (chosen) => {
         member = chosen;
         refresh();
@@ -113,7 +153,7 @@ function lookUpPart({ day, page, voting }) {
 
     return { refresh, drawn: [
         memberSearch("voter", _("Look up a member"), { type: "search", oninput: () => choose(null) }, {
-            chapter: page.chapter, choose,
+            chapter: isHq ? undefined : chapter, choose,
             none: _("No current member matches."),
         }), result] };
 }
@@ -142,7 +182,7 @@ function rollPart({ day, page, nameOf, voting }) {
     const count = (text, value) => value > 0 && note(text, { count: number(value) });
     const saveRoll = (roll) => download("roll.export", {
         date: day.date, kinds: voting(), all, types: kinds,
-        titles: [_("Number on the roll"), _("ID"), _("Type"), _("Name"), _("E-mail"),
+        titles: [all ? _("Number in the list") : _("Number on the roll"), _("ID"), _("Type"), _("Name"), _("E-mail"),
                  ...all ? [_("Chapter"), _("Same e-mail as number"), _("Home chapter")] : []],
         names: Object.fromEntries(roll.voter_list?.chapters.map(({ chapter }) => [chapter, nameOf(chapter)]) ?? []),
     }, `${_("Voter roll")}${all ? "" : ` ${page.chapter}`} ${day.date}.xlsx`);
@@ -187,9 +227,10 @@ function checkPart({ day, nameOf, voting }) {
             return drawVerdict(false, fill(_("This proof is for another election, on {date}."),
                                            { date: date(verdict.date) }));
         }
+        /* A proof names nobody, so it cannot have the voter's number in the list of all voters. */
         return voting().includes(verdict.kind)
-            ? drawVerdict(true, fill(_("Valid: number {number} on the roll of {name}. Record the chapter and the"
-              + " number, and accept them only once."), { number: verdict.number, name: nameOf(verdict.chapter) }))
+            ? drawVerdict(true, fill(_("Valid: a voter on the roll of {name}. Record the proof's code, {code}, and"
+              + " accept it only once."), { code: `${verdict.chapter}-${verdict.number}`, name: nameOf(verdict.chapter) }))
             : drawVerdict(false, sayOtherType(verdict.kind));
     });
 
@@ -197,7 +238,7 @@ function checkPart({ day, nameOf, voting }) {
     return { refresh, drawn: [drawn, result] };
 }
 
-export const hasRoll = (day, page) => day.chapters.some((row) => row.chapter === page.chapter && row.roll);
+export const hasRoll = (day, { chapter }) => day.chapters.some((row) => row.chapter === chapter && row.roll);
 
 function explainRoll(day, page) {
     if (day.groups?.some((row) => row.chapter === page.chapter)) {
@@ -213,23 +254,26 @@ function explainRoll(day, page) {
            hasLinked(day, page) && [" ", sayLinkedVote]];
 }
 
-/* Draw the election of a count date that has begun. */
+/* Draw the election of a count date that has begun.  Resolve to {drawn, refresh()}. */
 export async function drawElection(day, page, nameOf) {
-    const boxes = types.map(({ kind }) => el("input", { type: "checkbox", value: kind, checked: kind === "individual" }));
+    const hasChoice = day.organizations + day.affiliates > 0;
+    const chosen = ((hasChoice && recall(`voting ${day.date}`)) || "individual").split(" ");
+    const boxes = types.map(({ kind }) => el("input", { type: "checkbox", value: kind, checked: chosen.includes(kind) }));
     const voting = () => boxes.filter((box) => box.checked).map((box) => box.value);
     const election = { day, page, nameOf, voting };
     const quorum = page.isHq && day.closed && quorumPart(election);
-    const own = [(page.isHq || hasRoll(day, page)) && rollPart(election), hasRoll(day, page) && lookUpPart(election)];
+    const own = [rollPart, lookUpPart].map((part) => (page.isHq || hasRoll(day, page)) && part(election));
     const check = checkPart(election);
     const refresh = () => Promise.all([quorum, ...own, check].map((part) => part && part.refresh()));
     const onchange = ({ target }) => {
         target.checked ||= voting().length === 0;
+        remember(`voting ${day.date}`, voting().join(" "));
         refresh();
     };
 
     await refresh();
-    return el("section", { class: "election" },
-        day.organizations + day.affiliates > 0 && el("fieldset", { onchange }, el("legend", {}, _("Who votes")),
+    return { refresh, drawn: el("section", { class: "election" },
+        hasChoice && el("fieldset", { onchange }, el("legend", {}, _("Who votes")),
            boxes.map((box, at) => el("label", { class: "choice" }, box, types[at].title))),
         el("div", { class: "cards" },
            quorum && el("section", { class: "card quorum" }, el("h2", {}, _("Quorum")), quorum.drawn),
@@ -238,5 +282,5 @@ export async function drawElection(day, page, nameOf) {
         el("details", { class: "screen-only proof" }, el("summary", {}, _("Voters' proofs")),
            el("p", {}, _("A proof is one line of text that shows that a member is on a chapter's voter roll, without" +
                " naming the member. Members get it from their own chapter's secretary.")),
-           own[1].drawn, check.drawn));
+           own[1].drawn, check.drawn)) };
 }

@@ -28,7 +28,7 @@ export function memberSearch(name, label, attributes, { chapter, choose = () => 
     const search = async (turn) => {
         const text = input.value.trim();
         const { members = [], found = 0, complete = true } =
-            text && await ask("members.find", { search: text, chapter, limit: SHOWN });
+            text && await ask("members.find", { search: text, chapter, once: true, limit: SHOWN });
 
         if (turn !== newest || !input.isConnected) {
             return;

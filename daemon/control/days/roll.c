@@ -166,6 +166,19 @@ void day_write_voter_list(struct mp_writer *writer, const struct day *day,
     mp_map_end(writer, map);
 }
 
+/* Narrow the range to the voter for whom the request's member stands, or to nobody. */
+static enum status select_voter(struct request *request, size_t *index, size_t *end)
+{
+    struct node *node = request->node;
+    const uint32_t feed = feeds_find(node, ARGUMENT(request, chapter)->code);
+    const enum status status = feed == NO_PEER ? NOT_FOUND
+                                               : voters_find(node, node->voters, feed,
+                                                             ARGUMENT(request, id)->id, index);
+
+    *end = status == OK ? *index + 1 : 0;
+    return status == NOT_FOUND ? OK : status;
+}
+
 /* The next functions list the page at `*index`, and advance it.  It is 0 after the last. */
 
 static enum status list_all(struct request *request, struct ledger_day *held, size_t *index,
@@ -189,13 +202,16 @@ static enum status list_all(struct request *request, struct ledger_day *held, si
             return status;
         status = voters_list(node, &held->day, voters);
     }
-    for (; status == OK && *index < voters->count && rows->items.size < CONTROL_PAGE_SIZE;
-         ++*index)
+    size_t end = voters->count;
+
+    if (status == OK && ARGUMENT(request, id)->given)
+        status = select_voter(request, index, &end);
+    for (; status == OK && *index < end && rows->items.size < CONTROL_PAGE_SIZE; ++*index)
         if (voters->list[*index].number != 0)
             status = write_voter(node, &voters->list[*index],
                                  held->day.tallies[voters->list[*index].home].code,
                                  listing_add(rows));
-    if (*index >= voters->count)
+    if (*index >= end)
         *index = 0;
     return status == OK ? OK : day_lacks(request, status, "a chapter");
 }
@@ -313,7 +329,10 @@ enum status control_roll_list(struct request *request, struct mp_writer *writer)
         text[strspn(text, "0123456789")] != '\0')
         return request_error(request, USAGE, "start again without a cursor",
                              "the cursor is not valid for this command");
-    if (ARGUMENT(request, chapter)->given && !doubts)
+    if (ARGUMENT(request, id)->given && !(all && ARGUMENT(request, chapter)->given))
+        return request_error(request, USAGE, "give all and the member's chapter with the id",
+                             "only the list of all voters can be searched for a member");
+    if (ARGUMENT(request, chapter)->given && !doubts && !ARGUMENT(request, id)->given)
         return request_error(request, USAGE, "leave out the chapter",
                              "only the people in doubt can be listed for one chapter");
     size_t index = strtoul(text, NULL, 10);
