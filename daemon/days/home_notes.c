@@ -12,13 +12,16 @@
 #include "daemon/days/home_rule.h"
 #include "daemon/days/shares.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/member_scan.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/death.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #define SHARES_PART "_id"
 
@@ -173,6 +176,28 @@ static enum status take_signed(struct node *node, const struct day *day,
     return status == NOT_FOUND ? OK : status;
 }
 
+/* R29.18: find the people whose death a chapter had recorded before the date began. */
+static enum status take_deaths(struct node *node, int32_t date, struct choosing *choosing)
+{
+    CLEANUP(member_scan_close)
+    struct member_scan scan = member_scan_feed(node, node->feeds->own);
+    struct home_rule *rule = &choosing->rule;
+    uint32_t person;
+
+    if ((rule->has_died = calloc(rule->facts.person_count + 1, sizeof(bool))) == NULL)
+        return NO_MEMORY;
+    scan.status = home_facts_index(&rule->facts, &choosing->persons);
+    while (member_scan_next(&scan)) {
+        const struct death_mark mark =
+            death_mark_of(mp_map_text(scan.row.value[TIER_HQ], DEATH_MARK_FIELD));
+
+        if (death_mark_says_died(mark) && mark.time_s < (uint64_t)date_midnight(date) &&
+            home_facts_find(&choosing->persons, scan.row.id, &person))
+            rule->has_died[person] = true;
+    }
+    return member_scan_result(&scan);
+}
+
 static void set_flag(struct counted_entry *entry, unsigned flag, bool is_set)
 {
     entry->flags = (uint8_t)(is_set ? entry->flags | flag : entry->flags & ~flag);
@@ -190,7 +215,7 @@ static struct counted_home revise_entry(const struct home_rule *rule, size_t per
     if (choice.doubt != DOUBT_NONE)
         (void)snprintf(home.doubted_in, CODE_SIZE, "%s", choice.doubted_in);
     set_flag(entry, ENTRY_UNBILLED, billed == NULL);
-    if (rule->facts.persons[person].flags & PERSON_HAS_END)
+    if (rule->has_died[person] || (rule->facts.persons[person].flags & PERSON_HAS_END))
         return home;
     const bool is_expired = terms->paid_up && choice.is_unpaid;
 
@@ -212,8 +237,6 @@ static enum status revise_list(struct node *node, const struct day_terms *terms,
 
     if (list.homes == NULL || list.count == 0)
         return NOT_FOUND;
-    if ((status = home_facts_index(&choosing->rule.facts, &choosing->persons)) != OK)
-        return status;
     mp_writer_init_heap(&choosing->entries, UINT32_MAX);
     mp_writer_init_heap(&choosing->homes, UINT32_MAX);
     for (size_t i = 0; i < list.count; i++) {
@@ -245,7 +268,8 @@ enum status home_notes_choose(struct node *node, struct day *day)
 
     for (size_t i = 0; i < facts->chapter_count && status == OK; i++)
         status = take_signed(node, day, &facts->chapters[i]);
-    if (status != OK || (status = home_rule_prepare(&choosing.rule)) != OK ||
+    if (status != OK || (status = take_deaths(node, terms->date, &choosing)) != OK ||
+        (status = home_rule_prepare(&choosing.rule)) != OK ||
         (status = home_rule_write_shares(&choosing.rule, &choosing.shares)) != OK)
         return status == NOT_FOUND ? OK : status;
     const struct slice shares = mp_writer_bytes(&choosing.shares);

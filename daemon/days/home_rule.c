@@ -17,6 +17,7 @@ void home_rule_done(struct home_rule *rule)
     mp_writer_done(&rule->gathered);
     free(rule->first);
     free(rule->chain);
+    free(rule->has_died);
 }
 
 static void add_to_chain(struct home_rule *rule, const struct home_chapter *chapter,
@@ -168,6 +169,8 @@ struct home_choice home_rule_choose(const struct home_rule *rule, size_t person)
     struct home_choice choice = { .doubt = DOUBT_NONE };
     const struct chained_fact *other = find(rule, person, FACT_LINKED, STANDING_COUNTED);
 
+    if (rule->has_died != NULL && rule->has_died[person])
+        return choice;
     if (other != NULL)
         return (struct home_choice){ .also_in = other->chapter->code,
                                      .doubt = DOUBT_TWICE,

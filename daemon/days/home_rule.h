@@ -14,6 +14,7 @@ struct home_rule {
     /* After home_rule_prepare(), each person's facts are chained. */
     uint32_t *first;
     struct chained_fact *chain;
+    bool *has_died; /* NULL, or for each person: HQ has learned of a death since it counted */
 };
 
 /* The codes point into the rule, and are NULL if there is no such chapter. */

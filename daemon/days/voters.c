@@ -13,6 +13,7 @@
 #include "daemon/turn/turn.h"
 #include "proto/base/array.h"
 #include "proto/members/application.h"
+#include "proto/members/death.h"
 #include "proto/record.h"
 
 #include <sodium.h>
@@ -57,6 +58,20 @@ static void follow_ended_link(struct node *node, const struct change *record,
         voter->feed = node->feeds->own;
         memcpy(voter->id, person.id, ID_SIZE);
     }
+}
+
+/* The chapter of a linked member may not have heard of the death yet. */
+static enum status note_death_at_hq(struct node *node, const uint8_t hq_id[ID_SIZE],
+                                    struct voter *voter)
+{
+    struct change record;
+    const enum status status =
+        typed_records_read(node, node->feeds->own, RECORD_MEMBER, hq_id, &record);
+
+    if (status == OK)
+        voter->has_died |=
+            death_is_in((struct slice[TIERS_ALL]){ record.value[0], record.value[1] });
+    return status == NOT_FOUND ? OK : status;
 }
 
 /* Get the id of a person, which is that of HQ's record if there is one.  Return true if so. */
@@ -107,8 +122,12 @@ static enum status add_voter(struct node *node, uint32_t feed,
     if (fate == ENTRY_IS_REMOVED)
         voter->feed = NO_PEER;
     memcpy(voter->id, record.id, ID_SIZE);
-    if (read_person_id(&record, keys[0]))
+    voter->has_died = fate == ENTRY_IS_PRESENT && death_is_in(values);
+    if (read_person_id(&record, keys[0])) {
         follow_ended_link(node, &record, keys[0], voter);
+        if ((status = note_death_at_hq(node, keys[0], voter)) != OK)
+            return status;
+    }
     if (!(entry->flags & ENTRY_NAMELESS) || !member_index_key(BY_HASH, values, keys[1]))
         memcpy(keys[1], entry->person, ID_SIZE);
     const struct id_entry *same = id_table_next(seen, keys[0], NULL);
@@ -118,6 +137,7 @@ static enum status add_voter(struct node *node, uint32_t feed,
         struct voter *earlier = &out->list[first.index];
 
         chapter->repeated++;
+        earlier->has_died |= voter->has_died;
         if (voter->kind < earlier->kind)
             earlier->kind = voter->kind;
         if (earlier->home == out->hq)
@@ -244,6 +264,12 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
 
         if (voter->kind == KIND_NONE || voter->kind >= KIND_COUNT)
             return STORE_DAMAGED;
+        if (voter->has_died) {
+            const char *code = node->feeds->list[voter->counted_in]->stored.origin;
+
+            out->chapters[ledger_index_of(day, code)].deceased += voter->is_first;
+            continue;
+        }
         out->total[voter->kind - 1] += voter->is_first;
         out->chapters[voter->home].by_home[voter->kind - 1] += voter->is_first;
         if (voter->is_first && !voter->withheld)

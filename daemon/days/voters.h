@@ -20,19 +20,20 @@ struct voters {
         uint32_t counted_in; /* a feed */
         bool withheld;
         bool is_first;   /* the other entries of the person are left out */
+        bool has_died;   /* by any of the person's records */
         uint32_t number; /* from 1; 0: not listed */
         enum member_kind kind;
         size_t home; /* the participant in whose row the person is counted and billed */
     } *list;
     size_t count, capacity;
     struct id_table seen; /* a person's id, and the hash of the name and address -> an index */
-    size_t hq; /* its index among the participants */
+    size_t hq;            /* its index among the participants */
     uint32_t listed;
     uint32_t total[KINDS]; /* those listed, and those of the chapters that withhold */
     struct voters_chapter {
         uint64_t signed_count;
-        uint64_t found; /* including the next two */
-        uint64_t repeated, erased;
+        uint64_t found; /* including the next three */
+        uint64_t repeated, erased, deceased;
         uint64_t uncertain;      /* members who may be listed or left out wrongly */
         uint32_t by_home[KINDS]; /* this chapter's part of `total` */
         bool withholds;          /* the names, or end dates on which the vote depends */
