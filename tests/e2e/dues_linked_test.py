@@ -107,7 +107,7 @@ def test_hq_checks_and_counts_linked_members():
         day = hq.json("days", "close", DAY, "--without", "de")
         equal((day["memberships"], day["linked"]), (8, 5))
         dues = hq.json("dues", DAY)
-        equal(by_chapter(dues, "amount"), {"de": 2000, "fr": 0})
+        equal(by_chapter(dues, "amount"), {"de": 2000, "fr": 1000})
         equal(by_chapter(dues, "lapses_waiting"), {"de": 1, "fr": 0})
 
 
