@@ -273,6 +273,7 @@ def test_tutorial():
 
 def test_recovery_guide():
     with Society() as f, f.page(RECOVERY_GUIDE, {"/srv": f.dir, **f.hq_address()}) as page:
+        f.hq.answer_grace()
         fr = f.chapter("fr")
         f.write("members.csv", corrected_spreadsheet())
         f.write("recovery-key.txt", f.recovery_key + "\n")

@@ -152,5 +152,19 @@ def test_life_members():
             add_a_firm(browser, f.hq, fr)
 
 
+def test_someone_who_joins_later() -> None:
+    with Dated() as f:
+        odile = f.hq.add(name="Odile Later")["id"]
+        f.hq.add(name="Paul Applies", status="pending")
+        with browser_of(f.hq) as browser:
+            browser.open(f"member/{odile}/edit")
+            browser.choose("#field-joined", "2031-09-01")
+            save(browser, "Joins later")
+            browser.sees(".note", "not counted until then")
+            check(not browser.all("main button", "Approve"), "she is shown as an applicant")
+            browser.open("members")
+            browser.sees(".tasks", "1 applicant\n1 joins later")
+
+
 if __name__ == "__main__":
-    run(test_life_members)
+    run(test_life_members, test_someone_who_joins_later)

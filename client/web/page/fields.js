@@ -6,7 +6,11 @@ import { _, country, date, locale } from "./language.js";
 
 /* The mark of a life member, and the end that it stands for (proto/members/life.h). */
 export const LIFE = "chapterd:life";
+export const JOINING = "chapterd:joining";
 const FOR_LIFE = "life";
+
+/* Someone who only waits for their join date is pending too. */
+export const isApplicant = (member) => member.status === "pending" && !member[JOINING];
 
 export const isForLife = (member) => Boolean(member[LIFE]) && !member.expires;
 
@@ -53,7 +57,8 @@ export const standardFields = Object.keys(names);
 /* The fields of a person who joined at headquarters (proto/members/application.h), and the import's own
  * names for a list's columns "Chapter" and "ID". */
 const otherNames = new Map([
-    [LIFE, _("For life")], ["deceased", _("Deceased")], ["local_group", _("Local group")], ["list_id", _("ID in the list")],
+    [LIFE, _("For life")], ["deceased", _("Deceased")], [JOINING, _("Joins later")],
+    ["local_group", _("Local group")], ["list_id", _("ID in the list")],
     ["applies_to", _("Chapters applied to")], ["hq_number", _("Member number at headquarters")],
     ["hq_link", _("Link to headquarters")], ["hq_id", _("Record at headquarters")],
     ["hq_version", _("Version at headquarters")], ["hq_erased", _("Erased at headquarters")],
@@ -110,7 +115,7 @@ export function fieldValue(field, value) {
     case "kind":
         return kinds[value] ?? value;
     case "status":
-        return { overdue: _("Overdue"), deceased: _("Deceased"), ...statuses }[value] ?? value;
+        return { overdue: _("Overdue"), deceased: _("Deceased"), joining: _("Joins later"), ...statuses }[value] ?? value;
     case "member_class":
         return value && className(value);
     case "hq_link":
@@ -125,6 +130,7 @@ export function fieldValue(field, value) {
     case "country":
         return country(value);
     case LIFE:
+    case JOINING:
         return _("Yes");
     case "expires":
         return value === FOR_LIFE ? _("For life") : date(value);
@@ -150,6 +156,9 @@ export const LINK_NOTE = "chapterd:note";
 export function shownStatus(member, today) {
     if (hasDied(member)) {
         return "deceased";
+    }
+    if (member.status === "pending" && !isApplicant(member)) {
+        return "joining";
     }
     return member.status === "active" && member.expires && member.expires < today ? "overdue" : member.status;
 }

@@ -3,7 +3,7 @@
 import { undoButton } from "./bulk.js";
 import { el } from "./dom.js";
 import { endingNames, endingOf } from "./endings.js";
-import { answersOf, fieldValue } from "./fields.js";
+import { answersOf, fieldValue, isApplicant } from "./fields.js";
 import { _, locale } from "./language.js";
 import { action, say } from "./message.js";
 import { ask, change } from "./server.js";
@@ -50,7 +50,7 @@ export async function drawApplications(member, nameOf) {
 
 /* Draw a chapter's notes about a member who joined at headquarters. */
 export function drawLinkNotes(member, editable, changed) {
-    const text = linkTexts.get(member.hq_link === "extra" && member.status === "pending" ? "pending" : member.hq_link);
+    const text = linkTexts.get(member.hq_link === "extra" && isApplicant(member) ? "pending" : member.hq_link);
     const keep = async () => {
         const result = await change({ op: "put", id: member.id, fields: { hq_erased: null }, expect: { hq_erased: member.hq_erased } });
 

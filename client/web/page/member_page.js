@@ -3,7 +3,7 @@
 import { approveMembers, chooseChapters, correctDeath, declineMembers, recordDeath, removeMembers, renewMembers, transferMembers } from "./actions.js";
 import { el, fill, replace } from "./dom.js";
 import { askToErase, erasedHere, showErasure } from "./erasure.js";
-import { drawStatus, fieldName, fieldsOf, hasDied, isForLife, isLinked, isTagsField, LIFE, shownStatus, splitTags, withEnd } from "./fields.js";
+import { drawStatus, fieldName, fieldsOf, hasDied, isApplicant, isForLife, isLinked, isTagsField, LIFE, shownStatus, splitTags, withEnd } from "./fields.js";
 import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
 import { drawApplications, drawLinkNotes } from "./member_applications.js";
@@ -88,7 +88,7 @@ function drawMember(main, page, { member, revoked, link_note: linkNote, today, a
         el("div", { class: "heading" },
            el("div", {}, el("h1", {}, el("bdi", {}, name)), drawSummary(member, own, linkNote, today)),
            editable && el("div", { class: "tools" }, el("a", { class: "button", href: `#/member/${id}/edit` }, _("Edit")),
-                          member.status === "pending"
+                          isApplicant(member)
                               ? !member[LISTED] && [act(_("Decline"), declineMembers), !question && act(_("Approve"), approveMembers, "main")]
                               : !linkNote && !hasDied(member) && !listRenews(member) && !isForLife(member) && act(_("Renew"), renewMembers, "main"))),
         notes, reviews,

@@ -2,7 +2,7 @@
 /* table_selection.js - Keep the members that are selected in the table, and offer actions on them. */
 import { hasClasses } from "./classes.js";
 import { button, el, fill, update } from "./dom.js";
-import { isForLife, isLinked, isTagsField, LINK_NOTE } from "./fields.js";
+import { isApplicant, isForLife, isLinked, isTagsField, LINK_NOTE } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { action, warn } from "./message.js";
 import { LISTED, listRenews, markListed } from "./mirror.js";
@@ -177,8 +177,7 @@ export class Selection {
         const count = this.#members.size;
         const own = [...this.#members.values()].every(({ chapter }) => chapter === this.#page.chapter);
         const listed = [...this.#members.values()].filter((member) => member[LISTED]);
-        const isPending = ({ status }) => status === "pending";
-        const pending = listed.some(isPending) ? 0 : [...this.#members.values()].filter(isPending).length;
+        const pending = listed.some(isApplicant) ? 0 : [...this.#members.values()].filter(isApplicant).length;
         const actions = pending === count ? [...ANSWERS, ...ACTIONS] : [...ACTIONS, ...pending > 0 ? ANSWERS : []];
         const hqDecides = !this.#page.isHq && [...this.#members.values()].every(isLinked);
         const useless = { transferMembers: [...this.#members.values()].every(isLinked), removeMembers: listed.length > 0,

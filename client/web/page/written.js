@@ -7,9 +7,8 @@ import { _ } from "./language.js";
 
 /* By the daemon's codes.  Its own texts name command-line fields and are not translated. */
 export const warnings = {
-    "joins-later": _("The date in \"Member since\" is in the future, but an active member is"
-      + " counted from today on. To avoid that, choose \"Pending\", and choose \"Active\" on that"
-      + " date."),
+    "joins-later": _("The date in \"Member since\" is in the future, so the member is not"
+      + " counted until then. If the date is wrong, correct it."),
     "still-lapsed": _("The membership is still lapsed. To renew it, enter a date in \"Paid until\""
       + " that has not passed, or choose \"Active\"."),
     "status-kept": _("The membership is still not active, because a new date reactivates only"
