@@ -301,6 +301,22 @@ static json_int_t share_of(json_int_t voters, struct share share)
     return (voters * share.numerator + share.denominator - 1) / share.denominator;
 }
 
+/* After a restore, HQ's list may have too many voters or too few.  Return NULL then. */
+static const json_t *reliable_list(const json_t *day)
+{
+    const json_t *list = json_object_get(day, "voter_list");
+    const json_t *chapters = json_object_get(list, "chapters");
+
+    JSON_FOR_EACH (chapter, chapters) {
+        if (json_count(chapter, "uncertain") != 0)
+            return NULL;
+        if (json_count(chapter, "found") != json_count(chapter, "signed") &&
+            !json_flag(chapter, "withholds"))
+            return NULL;
+    }
+    return list;
+}
+
 /* HQ cannot find the duplicates among the voters of a chapter that withholds them. */
 static bool has_each_person_once(const json_t *list)
 {
@@ -316,7 +332,7 @@ json_t *election_quorum(const struct electorate *electorate, const json_t *day,
                         struct share share)
 {
     const json_t *chapters = json_object_get(day, "chapters");
-    const json_t *list = json_object_get(day, "voter_list");
+    const json_t *list = reliable_list(day);
     const json_int_t voters = (json_int_t)voters_in(electorate, list != NULL ? list : day);
     const json_int_t quorum = share_of(voters, share);
     json_t *without = json_array();

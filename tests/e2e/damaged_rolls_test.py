@@ -96,6 +96,7 @@ def test_damage_is_found():
             damage(node, pattern, listed[550:], change)
             node.start()
         refused(hq, ["roll", "export", DATE, "--all"], LIST)
+        refused(hq, ["days", "close", DATE], LIST)
         equal(damaged(hq), [LIST])
 
         # An erasure neither stops at the damage nor makes the rest pass for whole.

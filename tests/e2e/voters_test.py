@@ -168,6 +168,8 @@ def test_a_restored_hq_knows_what_is_uncertain():
         equal(names(hq, 4), "Lea Left")
         summary = hq.ask("roll.list", date=DAY, all=True)["voter_list"]
         equal([row["uncertain"] for row in summary["chapters"]], [0, 0, 1])
+        quorum = hq.json("roll", "quorum", DAY, "100")
+        equal((quorum["at_most"], "listed" in quorum), (True, False))
 
 
 def test_hq_is_off_and_chapters_withhold():

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_at_hq.c - Handle "days.open" and "days.close", which only HQ may run. */
 #include "daemon/control/commands.h"
+#include "daemon/control/days/damaged_rolls.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/days/day_classes.h"
 #include "daemon/control/diagnosis/audit_report.h"
