@@ -12,6 +12,7 @@
 #include "daemon/days/counting.h"
 #include "daemon/days/rolls.h"
 #include "daemon/days/stand_in.h"
+#include "daemon/days/standings.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/gate/trail.h"
 #include "daemon/own/history.h"
@@ -123,6 +124,7 @@ struct making {
     uint64_t until;          /* the marks cover the changes up to this one; 0: there are none */
     struct id_table marks;   /* roll_mark() -> the kind, in the first byte */
     struct id_table changed; /* the ids that add_changed() has listed */
+    struct standing_marks standings;
     struct mp_writer entries;
     bool has_homes;
     struct mp_writer homes;
@@ -132,6 +134,7 @@ static void making_done(struct making *making)
 {
     id_table_done(&making->marks);
     id_table_done(&making->changed);
+    standings_done(&making->standings);
     mp_writer_done(&making->entries);
     mp_writer_done(&making->homes);
 }
@@ -139,7 +142,8 @@ static void making_done(struct making *making)
 static enum status read_marks(struct slice value, struct making *making)
 {
     struct mp_reader reader;
-    enum status status = OK;
+    struct year year;
+    enum status status = standings_read(value, &year, &making->standings);
 
     (void)mp_map_get_uint(value, "until", &making->until);
     mp_reader_init(&reader, mp_map_get(value, "voters"));
@@ -194,11 +198,15 @@ static enum status add_changed(struct making *making, struct counted_entry entry
     const struct trail_stop here = trail_at(making->record->tally.code, entry.id);
     uint64_t arrived = 0;
     const enum status status = trail_arrival_seq(making->node, &here, &arrived);
+    struct standing standing;
     uint8_t key[ID_SIZE];
 
     if (status != OK && status != NOT_FOUND)
         return status;
     roll_mark(entry.id, key);
+    if (standings_find(&making->standings, key, seq, false, &standing) &&
+        standing.level != STANDING_COUNTED)
+        return OK;
     const struct id_entry *mark = id_table_next(&making->marks, key, NULL);
 
     if (mark != NULL) {

@@ -9,11 +9,13 @@
 #include "daemon/own/history.h"
 #include "daemon/own/lapse_rule.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
 #include "daemon/records/member_scan.h"
 #include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
 #include "proto/members/person.h"
 #include "proto/members/tally.h"
 
@@ -359,7 +361,8 @@ static enum status add_person(void *context, const struct counted_member *member
 }
 
 static enum status add_row(struct gathering *gathering, const struct change *row,
-                           struct standing_terms terms, struct mp_writer *writer)
+                           const uint8_t mark[ID_SIZE], struct standing_terms terms,
+                           struct mp_writer *writer)
 {
     const struct home_person *persons = (const void *)gathering->persons.data;
     struct node *node = gathering->finder.node;
@@ -370,11 +373,9 @@ static enum status add_row(struct gathering *gathering, const struct change *row
         is_counted || (facts.status == MEMBER_ACTIVE && !hq_link_is_linked(facts.hq_link));
     const struct standing unlinked = { .level = is_counted ? STANDING_COUNTED : STANDING_NONE };
     struct change record;
-    uint8_t mark[ID_SIZE];
     uint8_t id[ID_SIZE];
     uint32_t person;
 
-    roll_mark(row->id, mark);
     if (is_unlinked)
         write_alike(&gathering->finder, values, mark, unlinked, writer);
     if (facts.hq_link == HQ_LINK_NONE ||
@@ -394,13 +395,15 @@ static enum status add_row(struct gathering *gathering, const struct change *row
     return writer->status;
 }
 
-/* The members of a dissolved chapter stand for the receiver's until they have moved. */
+/* The members of a dissolved chapter stand for the receiver's until they have moved.  Their
+ * facts name the record with which the receiver will accept them. */
 static enum status add_rows(struct gathering *gathering, uint32_t feed, uint32_t billed,
                             struct mp_writer *writer)
 {
     struct finder *finder = &gathering->finder;
     CLEANUP(member_scan_close) struct member_scan scan = member_scan_feed(finder->node, feed);
     const struct standing_terms terms = terms_of(gathering, billed);
+    const char *receiver = finder->node->feeds->list[billed]->stored.origin;
 
     id_table_done(&finder->by_row);
     finder->named = home_facts_list(mp_writer_bytes(&gathering->chapters[feed].named));
@@ -409,11 +412,17 @@ static enum status add_rows(struct gathering *gathering, uint32_t feed, uint32_t
         const struct trail_stop here =
             trail_at(finder->node->feeds->list[feed]->stored.origin, scan.row.id);
         bool has_moved = false;
+        uint8_t mark[ID_SIZE];
+        uint8_t id[ID_SIZE];
 
-        if (billed != feed)
+        memcpy(id, scan.row.id, ID_SIZE);
+        if (billed != feed) {
+            erased_record_id(RECORD_ARRIVAL, trail_after_offer(&here, receiver).member, id);
             scan.status = trail_has_moved(finder->node, &here, &has_moved);
+        }
+        roll_mark(id, mark);
         if (scan.status == OK && !has_moved)
-            scan.status = add_row(gathering, &scan.row, terms, writer);
+            scan.status = add_row(gathering, &scan.row, mark, terms, writer);
     }
     return member_scan_result(&scan);
 }
@@ -650,10 +659,42 @@ static enum status revise_row(struct revision *revision, const struct change *ro
     return OK;
 }
 
+/* Keep the facts of a dissolved chapter's members whom the receiver's tally does not have. */
+static enum status drop_accepted(struct node *node, const struct home_chapter *chapter,
+                                 const struct tally *tally, struct mp_writer *out)
+{
+    const struct node_feed *receiver = node->feeds->list[feeds_find(node, tally->code)];
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    CLEANUP(id_table_done) struct id_table accepted = { 0 };
+    uint8_t mark[ID_SIZE] = { 0 };
+    struct change record;
+    enum status status =
+        store_cursor_open(&node->turn->txn, receiver->stored.tier[TIER_FEDERATION].generation,
+                          TIERS_FEDERATION, 0, &cursor);
+
+    while (status == OK && (status = store_cursor_next(&cursor, &record)) == OK &&
+           record.seq <= tally->seq) {
+        if (record.type != RECORD_ARRIVAL)
+            continue;
+        roll_mark(record.id, mark);
+        status = id_table_add(&accepted, mark, mark);
+    }
+    if (status != OK && status != NOT_FOUND)
+        return status;
+    for (size_t i = 0; i < chapter->rows.count; i++) {
+        memcpy(mark, chapter->rows.facts[i].row, ROLL_MARK_SIZE);
+        if (id_table_next(&accepted, mark, NULL) == NULL)
+            mp_write_raw(out, slice_of(&chapter->rows.facts[i], sizeof(struct home_fact)));
+    }
+    return out->status;
+}
+
 enum status home_facts_revise(struct node *node, const struct home_facts *facts,
                               const struct home_chapter *chapter, const struct tally *tally,
                               struct slice for_hq, struct mp_writer *out)
 {
+    if (strcmp(chapter->code, tally->code) != 0)
+        return drop_accepted(node, chapter, tally, out);
     CLEANUP(revision_done)
     struct revision revision = { .finder = { .node = node, .named = chapter->named },
                                  .facts = facts,

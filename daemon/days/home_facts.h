@@ -74,8 +74,8 @@ struct home_facts {
 enum status home_facts_gather(struct node *node, const struct counting *counting,
                               struct mp_writer *out) MUST_CHECK;
 enum status home_facts_read(struct slice encoded, struct home_facts *out) MUST_CHECK;
-/* Write the facts about a chapter's rows as they were in its tally.  `for_hq` is the tally's
- * value in tier hq. */
+/* Write the facts about a chapter's rows as they were in its tally, or in its receiver's.
+ * `for_hq` is the tally's value in tier hq. */
 enum status home_facts_revise(struct node *node, const struct home_facts *facts,
                               const struct home_chapter *chapter, const struct tally *tally,
                               struct slice for_hq, struct mp_writer *out) MUST_CHECK;

@@ -118,7 +118,8 @@ enum status home_notes_shares(struct node *node, const struct tally_record *open
     *out = opening->shares;
     if (status == OK && hash.size == HASH_SIZE)
         memcpy(out->hash, hash.data, HASH_SIZE);
-    return status == NOT_FOUND ? OK : status;
+    /* The next choice, at the latest when the date is closed, replaces a damaged hash. */
+    return status == NOT_FOUND || status == STORE_DAMAGED ? OK : status;
 }
 
 /* --- choosing again ----------------------------------------------------------------------- */
@@ -158,7 +159,7 @@ static enum status read_facts(struct node *node, int32_t date, struct choosing *
 static enum status take_signed(struct node *node, const struct day *day,
                                struct home_chapter *chapter)
 {
-    const size_t index = ledger_index_of(day, chapter->code);
+    const size_t index = ledger_index_of(day, chapter->billed);
     char name[META_NAME_SIZE];
     struct ledger_entry entry;
     enum ledger_slot slot = LEDGER_HQ_DRAFT;
@@ -294,61 +295,78 @@ enum status home_notes_choose(struct node *node, struct day *day)
 
 /* --- following the tallies ---------------------------------------------------------------- */
 
-/* Note the rows of a chapter's tally.  Returns NOT_FOUND unless they are news. */
-static enum status note_signed(struct node *node, int32_t date, const char *code,
+/* Note the rows of one of the facts' chapters by a tally, and set `*is_news` if they differ. */
+static enum status note_rows(struct node *node, const struct home_facts *facts, size_t at,
+                             const struct tally *tally, bool *is_news)
+{
+    CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
+    const struct home_chapter *chapter = &facts->chapters[at];
+    struct change record;
+
+    day_id_of(node->self->federation, RECORD_TALLY, tally->code, tally->code, tally->date,
+              record.id);
+    enum status status = typed_records_read(node, feeds_find(node, tally->code), RECORD_TALLY,
+                                            record.id, &record);
+
+    if (status != OK || record.tiers != TIERS_BOTH)
+        return status == OK ? NOT_FOUND : status; /* the marks are still on their way */
+    mp_writer_init_heap(&rows, UINT32_MAX);
+    if ((status = home_facts_revise(node, facts, chapter, tally, record.value[TIER_HQ],
+                                    &rows)) != OK)
+        return status;
+    *is_news |= !slice_equal(
+        mp_writer_bytes(&rows),
+        slice_of(chapter->rows.facts, chapter->rows.count * sizeof(struct home_fact)));
+    return put(node, tally->date, chapter->code, mp_writer_bytes(&rows));
+}
+
+/* Note the rows of a chapter, and of those dissolved into it, once its tally is there. */
+static enum status note_signed(struct node *node, int32_t date, const char *code, bool *is_news,
                                uint64_t *work)
 {
     CLEANUP(choosing_done) struct choosing choosing = { .rule.first = NULL };
-    CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
     const struct home_facts *facts = &choosing.rule.facts;
     char name[META_NAME_SIZE];
     struct ledger_entry entry;
-    struct change record;
     struct slice noted;
-    size_t at = 0;
     enum status status = store_get_meta(&node->turn->txn, name_of(date, code, name), &noted);
 
     if (status != NOT_FOUND)
-        return status == OK ? NOT_FOUND : status;
-    day_id_of(node->self->federation, RECORD_TALLY, code, code, date, record.id);
-    if ((status = ledger_get_signed(node, date, code, &entry)) != OK ||
-        (status = read_facts(node, date, &choosing)) != OK ||
-        (status = typed_records_read(node, feeds_find(node, code), RECORD_TALLY, record.id,
-                                     &record)) != OK)
         return status;
-    while (at < facts->chapter_count && strcmp(facts->chapters[at].code, code) != 0)
-        at++;
-    if (at == facts->chapter_count || record.tiers != TIERS_BOTH)
-        return NOT_FOUND;
-    mp_writer_init_heap(&rows, UINT32_MAX);
-    *work += facts->person_count;
-    status = home_facts_revise(node, facts, &facts->chapters[at], &entry.record.tally,
-                               record.value[TIER_HQ], &rows);
-    const struct fact_list held = facts->chapters[at].rows;
-    const bool is_same = slice_equal(mp_writer_bytes(&rows),
-                                     slice_of(held.facts, held.count * sizeof *held.facts));
+    if ((status = ledger_get_signed(node, date, code, &entry)) == OK)
+        status = read_facts(node, date, &choosing);
+    bool is_noted = false;
 
-    if (status != OK || (status = put(node, date, code, mp_writer_bytes(&rows))) != OK)
-        return status;
-    return is_same ? NOT_FOUND : OK;
+    for (size_t at = 0; at < facts->chapter_count && status == OK; at++) {
+        if (strcmp(facts->chapters[at].billed, code) != 0)
+            continue;
+        /* The facts point into the store, which each note changes. */
+        if ((status = note_rows(node, facts, at, &entry.record.tally, is_news)) == OK)
+            status = read_facts(node, date, &choosing);
+        is_noted |= strcmp(facts->chapters[at].code, code) == 0;
+    }
+    if (status == OK && is_noted)
+        *work += facts->person_count;
+    return status == NOT_FOUND ? OK : status;
 }
 
 /* HQ's own feed has the opening, the terms and the result, and any of them may be new.  After a
  * restore, the tallies may have come first. */
-static enum status follow_own(struct node *node, struct day *day, uint64_t *work)
+static enum status follow(struct node *node, struct day *day, const char *origin,
+                          uint64_t *work)
 {
     const int32_t date = day->result.terms.date;
-    bool is_due = day->closed || day->result.terms.purpose != FOR_NOTHING;
+    const bool is_own = strcmp(origin, "hq") == 0;
+    bool is_due = is_own && (day->closed || day->result.terms.purpose != FOR_NOTHING);
     char name[META_NAME_SIZE];
     struct slice noted;
     enum status status = store_get_meta(&node->turn->txn, name_of(date, NULL, name), &noted);
 
     for (size_t i = 0; i < day->result.count && status == OK; i++) {
-        if (strcmp(day->tallies[i].code, "hq") == 0)
-            continue;
-        status = note_signed(node, date, day->tallies[i].code, work);
-        is_due |= status == OK;
-        status = status == NOT_FOUND ? OK : status;
+        const char *code = day->tallies[i].code;
+
+        if (strcmp(code, "hq") != 0 && (is_own || strcmp(code, origin) == 0))
+            status = note_signed(node, date, code, &is_due, work);
     }
     return status == OK && is_due ? home_notes_choose(node, day) : status;
 }
@@ -356,16 +374,11 @@ static enum status follow_own(struct node *node, struct day *day, uint64_t *work
 enum status home_notes_follow(struct node *node, const struct day *day, size_t index,
                               uint64_t *work)
 {
-    struct day chosen = *day;
-    enum status status;
-
     if (index == day->result.count || !day->result.shares.exists)
         return OK;
-    if (strcmp(day->tallies[index].code, "hq") == 0)
-        status = follow_own(node, &chosen, work);
-    else if ((status = note_signed(node, day->result.terms.date, day->tallies[index].code,
-                                   work)) == OK)
-        status = home_notes_choose(node, &chosen);
+    struct day chosen = *day;
+    const enum status status = follow(node, &chosen, day->tallies[index].code, work);
+
     /* Damage must not fail the turn.  Closing chooses again, and reports it. */
     return status == NOT_FOUND || status == STORE_DAMAGED ? OK : status;
 }

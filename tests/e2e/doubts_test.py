@@ -277,8 +277,8 @@ def test_news_that_arrives_after_the_opening():
         fr.start().ctl("members", "renew", renewed)  # fr has lapsed her for the count
         hq.start()
         de.start()
-        # HQ gave Twin no home, because fr seemed to count her.
-        equal(people(hq, f.signed(DUES)["date"]), [("de", "no_home", "Twin", None)])
+        # Twin had no home while fr seemed to count her.
+        equal(people(hq, f.signed(DUES)["date"]), [])
 
 
 def test_a_third_record_and_a_revoked_chapter():

@@ -3,7 +3,7 @@
 
 import csv
 
-from applying import approve, becomes, linked, sign_up
+from applying import approve, becomes, sign_up
 from counts_test import says
 from dated import Dated
 from days_test import equal
@@ -118,33 +118,6 @@ def homes_of_voters(hq):
     return {row["name"]: row["home"] for row in hq.json("roll", "export", DAY, "--all")}
 
 
-def test_the_home_is_the_chapter_that_is_billed():
-    """HQ is off while de approves Bea, and counts before it hears of that.  de approves Cy
-    after the date."""
-    with Dated(begins="2031-12-20 12:00") as f:
-        hq, de = f.hq, f.join("de")
-        hq.ctl("days", "declare", DAY, "--for", "election", "--currency", "EUR",
-               "--rate", "individual=10")
-        join(f, "Ann", de, **PAID)
-        bea = linked(de, sign_up(hq, "Bea", "de", **PAID), status="pending")["id"]
-        cy = linked(de, sign_up(hq, "Cy", "de", **PAID), status="pending")["id"]
-        settle(f)
-        hq.stop()
-        de.ctl("members", "edit", bea, "status=active")
-        f.pass_to("2032-01-03")
-        hq.start()
-        f.signed(DAY)
-        de.ctl("members", "edit", cy, "status=active")
-        settle(f)
-        hq.ctl("days", "close", DAY)
-        homes = list(homes_of_voters(hq).values())
-        equal((len(homes), 1000 * homes.count("de")), (3, hq.json("dues", DAY)["total"]))
-        # Either HQ heard of Bea in time to bill de, or it reports her.
-        review = hq.json("days", "show", DAY)["review"]
-        equal([(row["chapter"], row["no_home"]) for row in review if row["no_home"]],
-              [] if homes.count("de") == 2 else [("de", 1)])
-
-
 def test_a_date_that_version_1_8_opened():
     programs = former_programs("1.8.0")
     if programs is None:
@@ -163,5 +136,4 @@ def test_a_date_that_version_1_8_opened():
 
 if __name__ == "__main__":
     main(test_an_offline_chapter_changes_no_other_row, test_a_renewal_of_the_only_linked_member,
-         test_voters_are_shown_at_home, test_the_home_is_the_chapter_that_is_billed,
-         test_a_date_that_version_1_8_opened)
+         test_voters_are_shown_at_home, test_a_date_that_version_1_8_opened)

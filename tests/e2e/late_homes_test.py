@@ -5,12 +5,13 @@ import os
 
 from applying import approve, linked, sign_up
 from dated import Dated
-from days_test import bytes_of, equal, refused
+from days_test import bytes_of, column, equal, refused
 from dues_linked_test import RATES, by_chapter
 from federation import BIN, main
 from former import former_programs
 from homes_test import homes_of_voters, join
 from hq_restore_test import recover, restore
+from open_merger_test import offers
 from voters_test import DAY, PAID, UNPAID, add, settle
 
 
@@ -74,10 +75,10 @@ def test_decisions_that_arrive_late():
         wanted = {"de": 4000, "fr": 3000}
         homes = dict(Approved="de", After="hq", First="de", Resigned="fr", Suspended="hq",
                      Moved="de", Added="de", Gone="fr", Old="fr")
-        equal((amounts(hq), homes_of_voters(hq), homeless(hq)), (wanted, homes, ["Suspended"]))
         day = hq.json("days", "close", DAY, "--dry-run")
-        equal({row["chapter"]: row["members"] for row in day["chapters"]},
-              {"de": 4, "fr": 3, "hq": 3})
+        equal(column(day, "members"), {"de": 4, "fr": 3, "hq": 3})
+        equal([(row["chapter"], row["twice"]) for row in day["review"]], [("de", 1)])  # Added
+        equal((amounts(hq), homes_of_voters(hq), homeless(hq)), (wanted, homes, ["Suspended"]))
         hq.ctl("days", "close", DAY)
         equal((homes_of_voters(hq), homeless(hq)), (homes, ["Suspended"]))
         f.agree()
@@ -91,22 +92,27 @@ def test_decisions_that_arrive_late():
 
 
 def test_the_receiver_of_a_merger_is_the_home():
-    """The dues are added only after the monthly count, and fr's approval arrives late."""
+    """HQ hears late that fr has approved Dan, and has accepted Fay, who then left.  The dues are
+    added only after the monthly count."""
     with Dated(begins="2031-12-20 12:00") as f:
         hq, fr, lu, uk = f.hq, f.join("fr"), f.join("lu"), f.join("uk")
         hq.ctl("members", "year", "grace_days=0")
         join(f, "Ann", lu, **PAID)
         join(f, "Bea", lu, fr, **PAID)
         join(f, "Cy", uk, **PAID)
+        fay = join(f, "Fay", lu, **PAID)
         dan = linked(fr, sign_up(hq, "Dan", "fr", **PAID))["id"]
         linked(lu, sign_up(hq, "Eva", "lu", **PAID))
         settle(f)
-        for node in fr, lu, uk:
-            node.stop()
+        lu.stop()
+        uk.stop()
         hq.ctl("chapters", "dissolve", "lu", "--into", "fr")
         hq.ctl("chapters", "dissolve", "uk", "--into", "hq")
+        offered = offers(fr, 3)
         hq.stop()
-        set_status(fr.start(), "active", dan)
+        fr.ctl("members", "transfers", "accept", offered["Fay"])
+        set_status(fr, "left", linked(fr, fay, status="active")["id"])
+        set_status(fr, "active", dan)
         f.pass_to(DAY + " 09:00")
         set_status(fr, "left", dan)
         fr.stop()
