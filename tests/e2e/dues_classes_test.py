@@ -96,7 +96,8 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
         fr.ctl("tiers", "set", "expires=chapter")
         paid = fill(fr, 3, expires=DAY) + fill(fr, 1)
         fill(fr, 2, member_class="student")
-        late = fill(fr, 8, expires=EXPIRED)  # so many that they stay active
+        fr.ctl("members", "year", "grace_days=30")
+        late = fill(fr, 8, expires=EXPIRED)
         f.agree()
         fr.stop()
         hq.ctl("classes", "set", "student=no-vote")

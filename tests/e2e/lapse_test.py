@@ -49,9 +49,9 @@ def set_grace(node, days):
     node.ctl("members", "year", "grace_days=%d" % days)
 
 
-def hold_lapses(node):
+def hold_lapses(node, tier="chapter"):
     """Make lapses wait for a week, as they do after a restore of private end dates."""
-    node.ctl("tiers", "set", "expires=chapter")
+    node.ctl("tiers", "set", "expires=" + tier)
     restores.save(node)
     restores.go_back(node)
     restores.recover(node)

@@ -7,6 +7,7 @@
 #define CHAPTERD_SIM_SIM_DAYS_H
 
 #include "daemon/io/store.h"
+#include "daemon/own/year.h"
 #include "proto/members/tally.h"
 #include "tests/sim/sim_plan.h"
 
