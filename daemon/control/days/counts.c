@@ -543,7 +543,8 @@ static enum status mark_known(struct request *request, bool estimated,
             by_feed[i].as = COUNTED_AS_GROUP;
             status = ledger_get_signed(node, date, code, &entry);
         } else {
-            status = index == held.day.result.count
+            /* The members of an open merger are in the receiver's row. */
+            status = index == held.day.result.count || day_is_merger(&held.day, index)
                          ? NOT_FOUND
                          : ledger_get_counting(node, &held.day, index, &entry, &slot);
         }

@@ -326,6 +326,24 @@ static void write_point(struct mp_writer *writer, const struct trend *trend, siz
     mp_map_end(writer, map);
 }
 
+/* Check whether the line is that of one of today's chapters or interest groups, or of such a
+ * chapter's region.  It is shown even if it has never had members. */
+static bool has_chapter(const struct trend *trend, size_t line)
+{
+    const struct node *node = trend->node;
+
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+        const enum counted_as as = counted_as(node, feed);
+
+        if (as == COUNTED_IN_TOTAL && line == line_of_feed(trend, feed) &&
+            feed != feeds_find(node, "hq"))
+            return true;
+        if (as == COUNTED_AS_GROUP && line == trend->first_group + feed)
+            return true;
+    }
+    return false;
+}
+
 static bool is_shown(const struct trend *trend, size_t line)
 {
     if (line == LINE_ALL || line == LINE_GROUPS ||
@@ -334,7 +352,8 @@ static bool is_shown(const struct trend *trend, size_t line)
     for (size_t point = trend->first; point < trend->count; point++)
         if (line_of(trend, line)[point] != 0 || (int32_t)members_at(trend, line, point) > 0)
             return true;
-    return false;
+    return (trend->by == TREND_CHAPTER || trend->by == TREND_REGION) &&
+           has_chapter(trend, line);
 }
 
 static void write_values(struct mp_writer *writer, const char *key, const struct trend *trend,
