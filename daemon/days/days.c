@@ -11,6 +11,7 @@
 #include "daemon/days/draft.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/rolls.h"
+#include "daemon/days/second_result.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
@@ -231,11 +232,24 @@ static bool count_and_sign(struct node *node)
     return counted;
 }
 
+/* Results are compared once the ledger has all that the feeds hold. */
+static enum status collect(struct node *node)
+{
+    enum status status;
+
+    node->days->results_due |= node->pending_work->tallies_due;
+    if ((status = collect_turn(node)) != OK || !node->days->results_due ||
+        node->pending_work->tallies_due)
+        return status;
+    status = second_result_turn(node);
+    node->days->results_due = status == AGAIN;
+    return status == AGAIN ? OK : status;
+}
+
 bool days_turn(struct node *node)
 {
     if (node->turn->failed || turn_check(node, day_start_turn(node)) != OK ||
-        turn_check(node, collect_turn(node)) != OK ||
-        turn_check(node, forget_early(node)) != OK)
+        turn_check(node, collect(node)) != OK || turn_check(node, forget_early(node)) != OK)
         return false;
     if (node->days->phase != DAYS_LAPSING && settle_is_due(node, &node->days->settle))
         return settle_lapses(node) || node->pending_work->tallies_due;

@@ -25,7 +25,8 @@ struct days {
     int32_t awaited;    /* the count date whose opening this chapter last waited for */
     int64_t awaited_ms; /* since when */
     struct settle settle;
-    bool settling; /* edits wait for `settle` */
+    bool settling;    /* edits wait for `settle` */
+    bool results_due; /* second_result.h has yet to look at the new records */
 };
 
 /* Discard cached state after a failed turn. */

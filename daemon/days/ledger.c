@@ -2,12 +2,14 @@
 /* ledger.c - Store tallies and results in the meta table, which every store format has:
  *
  *   "tally.2027-07-01.fr.a" -> [value of the record (bin), arrival (s), verdict, changed]
- *   "day.2027-07-01"        -> value of the record, once it has a result */
+ *   "day.2027-07-01"        -> value of the record, once it has a result
+ *   "second.2027-07-01"     -> at HQ, when it learned of another result (s) */
 #include "daemon/days/ledger.h"
 #include "daemon/days/home_notes.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
+#include "daemon/records/today.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -31,11 +33,11 @@ static const char *name_of(int32_t date, const char *code, enum ledger_slot slot
     return out;
 }
 
-static const char *name_of_day(int32_t date, char out[META_NAME_SIZE])
+static const char *name_of_day(const char *prefix, int32_t date, char out[META_NAME_SIZE])
 {
     char text[DATE_TEXT_SIZE];
 
-    (void)snprintf(out, META_NAME_SIZE, META_DAY "%s", date_format(date, text));
+    (void)snprintf(out, META_NAME_SIZE, "%s%s", prefix, date_format(date, text));
     return out;
 }
 
@@ -119,7 +121,7 @@ enum status ledger_keep_result(struct node *node, int32_t date)
     struct mp_writer *writer;
     struct slice value;
     struct day day;
-    enum status status = get(node, name_of_day(date, name), &value);
+    enum status status = get(node, name_of_day(META_DAY, date, name), &value);
 
     if (status != NOT_FOUND || (status = read_published(node, date, &day, &value)) != OK ||
         !day.closed)
@@ -127,6 +129,28 @@ enum status ledger_keep_result(struct node *node, int32_t date)
     writer = turn_writer(node);
     mp_write_raw(writer, value);
     return put(node, name, writer);
+}
+
+enum status ledger_note_second(struct node *node, int32_t date)
+{
+    char name[META_NAME_SIZE];
+    const uint64_t now_s = today_stamp_s(node);
+
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    return store_put_meta_uint(&node->turn->txn, name_of_day(META_SECOND, date, name), now_s);
+}
+
+uint64_t ledger_second_s(struct node *node, int32_t date)
+{
+    char name[META_NAME_SIZE];
+    struct store_txn *txn = turn_read(node);
+    uint64_t time_s = 0;
+
+    if (txn != NULL)
+        (void)turn_check(
+            node, store_get_meta_uint(txn, name_of_day(META_SECOND, date, name), &time_s));
+    return time_s;
 }
 
 static void read_chapters(struct slice chapters, struct day *out)
@@ -211,8 +235,9 @@ enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *o
     memset(out, 0, sizeof *out);
     if ((status = read_published(node, date, &out->day, &published)) != OK)
         return status;
-    if ((status = get(node, name_of_day(date, name), &kept)) == OK) {
-        out->closed_twice = out->day.closed && !slice_equal(kept, published);
+    if ((status = get(node, name_of_day(META_DAY, date, name), &kept)) == OK) {
+        out->closed_twice = (out->day.closed && !slice_equal(kept, published)) ||
+                            ledger_second_s(node, date) != 0;
         status = day_read(kept, &out->day) == OK ? OK : STORE_DAMAGED;
     }
     if (status == OK || status == NOT_FOUND)

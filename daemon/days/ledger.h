@@ -41,7 +41,7 @@ struct ledger_day {
     struct day day;
     bool opened;
     uint64_t opened_s;
-    bool closed_twice; /* HQ's feed has a result that differs from the first */
+    bool closed_twice; /* this node knows of a result that differs from its first */
     /* The interest groups of that date, which are not among its chapters (R23.23). */
     size_t group_count;
     char groups[ORIGINS_MAX][CODE_SIZE];
@@ -51,6 +51,10 @@ struct ledger_day {
 enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *out) MUST_CHECK;
 /* Save the result that HQ's feed has for the date, unless one is already saved. */
 enum status ledger_keep_result(struct node *node, int32_t date) MUST_CHECK;
+/* HQ: Note that the date has another result than the saved one (second_result.h). */
+enum status ledger_note_second(struct node *node, int32_t date) MUST_CHECK;
+/* Return when that was noted, or 0. */
+uint64_t ledger_second_s(struct node *node, int32_t date);
 /* Get the tally that applies to a chapter.  That is the one that the result names.  Before
  * there is a result, it is the chapter's first tally if that is valid, or else HQ's count.
  * Returns NOT_FOUND if this node does not have it. */

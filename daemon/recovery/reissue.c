@@ -5,6 +5,7 @@
  * judge.c says which of its changes this node's feed lacks, and those are written again.  The
  * operator decides the unclear cases. */
 #include "daemon/recovery/reissue.h"
+#include "daemon/days/second_result.h"
 #include "daemon/gate/gate.h"
 #include "daemon/gate/trail.h"
 #include "daemon/gate/uncertain.h"
@@ -283,6 +284,9 @@ static enum status look_at(struct node *node, const struct change *row,
 
     if (row->type == RECORD_LOCAL_SETTINGS)
         return settings_merge(node, row);
+    if (row->type == RECORD_DAY &&
+        (status = second_result_note(node, row->value[TIER_FEDERATION])) != OK)
+        return status;
     if ((state->flags & RETAINED_OWN) &&
         ((status = note_gone(node, row)) != OK || (status = erased_recall(node, row)) != OK ||
          (status = keep_withdrawn(node, row)) != OK))

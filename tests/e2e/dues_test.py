@@ -409,6 +409,17 @@ def test_a_statement_mentions_a_second_result():
         wait_until(lambda: fr.json("dues", VOTE)["closed_twice"], MENDED, "the second result")
         has(fr.ctl("dues", VOTE, "fr")[1], "HQ is owed 50000000.00 IDR", "HQ signed two results")
 
+        def told(key):
+            return [row for row in hq.ask("status")[key] if row["code"] == "closed-twice"]
+        wait_until(lambda: "including fr" in str(told("alarms")), MENDED, "the alarm at HQ")
+        has(hq.ctl("days", "show", VOTE)[1], "HQ signed two results", "declare a new count date")
+        check(not lu.json("dues", VOTE)["closed_twice"], "lu has only HQ's result")
+        f.pass_to("2031-07-07")
+        f.signed(JULY)
+        equal((len(told("alarms")), len(told("notices"))), (0, 1))
+        hq.ctl("days", "close", JULY)
+        equal(told("notices"), [])
+
 
 if __name__ == "__main__":
     main(test_withdrawing, test_an_offline_chapter_forgets_the_rolls_of_withdrawn_dates,

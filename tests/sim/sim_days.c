@@ -4,6 +4,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/days/result.h"
 #include "daemon/io/store.h"
+#include "daemon/own/year.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
@@ -492,6 +493,23 @@ static bool reports_second_count(int index, int day)
     return world.restored[0] && (found || (world.losses > 1 && sim_reports_loss(0)));
 }
 
+static bool knows_of_two_results(int index, int day)
+{
+    struct node *node = world.nodes[index].node;
+    struct ledger_day held;
+    const bool knows = ledger_get_day(node, sim_dates[day], &held) == OK && held.closed_twice;
+
+    store_abort(&node->turn->txn);
+    return knows;
+}
+
+/* R23.41: a restored HQ may close a date again.  Both it and the chapter must then say so. */
+static bool reports_second_result(int index, int day)
+{
+    return world.restored[0] && knows_of_two_results(index, day) &&
+           knows_of_two_results(0, day);
+}
+
 void sim_days_check_final(void)
 {
     uint8_t at_hq[HASH_SIZE];
@@ -502,6 +520,7 @@ void sim_days_check_final(void)
             continue;
         for (int i = 1; i < world.plan.nodes; i++)
             if (!sim_is_shut_out(i) && !reports_second_count(i, day) &&
+                !reports_second_result(i, day) &&
                 world.nodes[i].node->hq_keys->count == world.nodes[0].node->hq_keys->count &&
                 make_certificate(i, day, here) && memcmp(here, at_hq, HASH_SIZE) != 0)
                 sim_fail("%s makes another certificate than HQ", world.nodes[i].code);

@@ -225,6 +225,7 @@ void day_note_closed_twice(const struct options *options, const json_t *day)
 {
     if (json_flag(day, "closed_twice"))
         print_note(options,
-                   "HQ signed two results for this date. These figures are from the first. "
-                   "Other nodes may show the second, so compare the figures with HQ.");
+                   "HQ signed two results for this date, so other nodes may show other "
+                   "figures. HQ has to compare them, and then tell all chapters which result "
+                   "applies, or declare a new count date.");
 }

@@ -80,6 +80,7 @@ const reminders = {
         ? _("This computer went back to its state of {date}. Any later changes to private details, such as phone numbers and notes, are lost. If there were any, delete erased people from your latest spreadsheet, and import it.")
         : _("This computer has lost the private details of its members, such as phone numbers and notes. Delete erased people from your latest spreadsheet, and import it."),
     "sharing-limited": _("The recovery may have lost some settings. Until your administrator confirms them, nobody lapses and new values are not shared."),
+    "closed-twice": _("Headquarters signed two results for {date}, because a restore had lost the first. Compare the figures with those that the chapters see. Then tell all chapters which result applies, or set a new count date."),
     "roll-lost": _("The voter roll of {date} is lost, but the count remains valid. Ask your administrator to restore a later backup, or tell the organizers of the election. Headquarters can usually still list the voters."),
     "amounts-lost": _("Some funding entries lost their amounts in a recovery, so the totals are wrong. Enter them again."),
     "officers-lost": _("The names of some officers were lost in a recovery. Enter them again."),

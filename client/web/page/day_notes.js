@@ -63,8 +63,8 @@ export const notesOfRates = (day) => Promise.all([...day.former_rates ?? []].rev
          { date: date(former.until.slice(0, 10)), rates: await describeRates(former) })));
 
 export const noteClosedTwice = (day) => day.closed_twice &&
-    note(_("Headquarters signed two results for this date. These figures are from the first. Others may"
-      + " see the second, so compare the figures with headquarters."));
+    note(_("Headquarters signed two results for this date, so others may see other figures. Headquarters has to"
+      + " compare them, and then tell all chapters which result applies, or set a new count date."));
 
 /* Name the chapters whose own count is in doubt. */
 export function notesOfSigning(day, nameOf) {
