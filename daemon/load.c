@@ -113,9 +113,19 @@ static void forget_feed(struct node_feed *feed)
     feeds_end_building(feed);
 }
 
+/* The calendar and the roster come from all rows of HQ's feed.  If one of those is damaged, the node
+ * goes on with what it has read before, so that it can report or repair the damage. */
+static enum status load_calendar(struct node *node, struct store_txn *txn, bool *keeps_hq)
+{
+    const enum status status = calendar_load(node, txn);
+
+    *keeps_hq &= status == STORE_DAMAGED;
+    return *keeps_hq ? OK : status;
+}
+
 /* A failed turn may have left positions in memory that the store does not hold, even for a feed
  * that is not in the store at all.  So every feed is cleared first. */
-static enum status load_stored(struct node *node)
+static enum status load_stored(struct node *node, bool *keeps_hq)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     struct store_feed record = { .origin = "" };
@@ -139,8 +149,8 @@ static enum status load_stored(struct node *node)
         (status = hq_connection_load(node, &txn)) != OK ||
         (status = epoch_load(node, &txn)) != OK || (status = retained_load(node, &txn)) != OK ||
         (status = erase_load(node, &txn)) != OK || (status = tiers_load(node, &txn)) != OK ||
-        (status = calendar_load(node, &txn)) != OK || (status = today_load(node, &txn)) != OK ||
-        (status = expiry_load(node, &txn)) != OK ||
+        (status = load_calendar(node, &txn, keeps_hq)) != OK ||
+        (status = today_load(node, &txn)) != OK || (status = expiry_load(node, &txn)) != OK ||
         (status = day_start_load(node, &txn)) != OK ||
         (status = list_source_load(node, &txn)) != OK ||
         (status = removals_load(node, &txn)) != OK)
@@ -148,26 +158,38 @@ static enum status load_stored(struct node *node)
     year_load(node, &txn);
     retained_offers_forget(node);
     days_forget(node);
-    return OK;
+    /* year_load() keeps what it has if it cannot read, but at the start it has nothing. */
+    return node->turn->number == 0 ? txn.failure : OK;
 }
 
 enum status load_for_upgrade(struct node *node)
 {
-    const enum status status = load_stored(node);
+    const enum status status = load_stored(node, &(bool){ false });
 
     return status == OK ? roster_load(node) : status;
 }
 
-enum status load_node(struct node *node)
+static enum status load(struct node *node, bool keeps_hq)
 {
     enum status status;
 
-    if ((status = load_stored(node)) != OK)
+    if ((status = load_stored(node, &keeps_hq)) != OK)
         return status;
     if (node->self->is_hq && (status = enrol_load(node)) != OK)
         return status;
-    if ((status = roster_load(node)) != OK)
+    if (!keeps_hq && (status = roster_load(node)) != OK)
         return status;
     persons_check_roster(node);
     return keys_follow(node);
+}
+
+enum status load_node(struct node *node)
+{
+    return load(node, false);
+}
+
+/* Only HQ changes its roster in memory before the commit. */
+enum status load_again(struct node *node, bool hq_changed)
+{
+    return load(node, !node->self->is_hq || !hq_changed);
 }

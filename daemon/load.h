@@ -12,6 +12,8 @@ struct node;
 
 /* Load the state of every module from the store. */
 enum status load_node(struct node *node) MUST_CHECK;
+/* Do the same after a failed turn, which may have written to HQ's feed. */
+enum status load_again(struct node *node, bool hq_changed) MUST_CHECK;
 /* Load what upgrade/upgrade.h needs.  This writes nothing, and reads only values that have the
  * same form in every format of the store. */
 enum status load_for_upgrade(struct node *node) MUST_CHECK;

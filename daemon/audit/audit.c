@@ -355,6 +355,7 @@ bool audit_turn(struct node *node)
 
     while (pass->stage <= STAGES && pass->work < limit && !pass->failed)
         step(node, pass);
+    pass->failed |= node->turn->failed;
     audit->at_ms = now + SLICE_PAUSE_MS;
     if (pass->stage > STAGES || pass->failed)
         end_pass(node, audit);

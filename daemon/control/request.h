@@ -186,6 +186,10 @@ struct request {
     char error[CONTROL_TEXT_SIZE];
     char remedy[CONTROL_TEXT_SIZE];
     struct refusal_copy refusal;
+    bool has_waited;       /* its handler has parked it, so some of its work may be committed */
+    unsigned failed_reads; /* how many turns its reads have failed */
+    uint8_t *despite; /* the reply of a diagnosis, which is sent although a read has failed */
+    size_t despite_size;
     /* State of a request that waits for a background job or a peer. */
     bool awaits_index; /* other clients' writes may overtake it meanwhile */
     bool job_asked;

@@ -31,7 +31,8 @@
 #define BULK_WAIT_MS 500
 #define OPENING_WAIT_MS 3000 /* well below a client's timeout */
 #define BULK_RETRY_MS 5
-#define ONE_MEMBER_SIZE 1024 /* a request of this size is taken to be about one member */
+#define ONE_MEMBER_SIZE 1024       /* a request of this size is taken to be about one member */
+#define RERUN_SIZE_MAX (64 * 1024) /* a larger write is not kept until its turn is committed */
 
 /* --- the list ----------------------------------------------------------------------------- */
 
@@ -40,6 +41,7 @@ static void request_free(struct request *request)
     free(request->bytes);
     free(request->verified);
     free(request->listed);
+    free(request->despite);
     free(request);
 }
 
@@ -114,13 +116,65 @@ static void send_error(struct node *node, const struct request *request, enum st
     turn_send(node, request->link, mp_writer_bytes(&writer));
 }
 
-/* A request that only reads runs again if its turn fails.  So does a finished backup, because
- * its file is complete even if the store cannot record that. */
+/* A request that only reads runs again if its turn fails.  So does a finished backup or check,
+ * because its result does not depend on that turn. */
 static bool may_run_again(const struct request *request)
 {
-    return request->backup_bytes != 0 ||
+    return request->backup_bytes != 0 || request->verified != NULL ||
            (request->command != NULL && request->command->kind != COMMAND_WRITES &&
             request->command->kind != COMMAND_ACTS);
+}
+
+/* All the work of such a write is rolled back with its turn, so it can start from scratch. */
+static bool may_start_again(const struct request *request)
+{
+    return request->command != NULL && request->command->kind == COMMAND_WRITES &&
+           !request->has_waited && request->bytes != NULL && request->size <= RERUN_SIZE_MAX;
+}
+
+/* These commands must answer on a damaged node, because they report the damage. */
+static bool diagnoses(const struct request *request)
+{
+    static const char *const names[] = { "status", "doctor", "explain", "verify" };
+
+    for (size_t i = 0; i < COUNT_OF(names); i++)
+        if (strcmp(request->command->name, names[i]) == 0)
+            return true;
+    return false;
+}
+
+/* Run a diagnosis again after a failed read, which is known as damage by now.  If it fails again,
+ * keep the reply.  The turn is still dropped, with anything that the handler has cached. */
+static enum status handle_despite_damage(struct request *request, struct mp_writer *writer)
+{
+    struct node *node = request->node;
+    const unsigned failed_reads = node->turn->damage.failed_reads;
+
+    turn_begin_taking(node);
+    const enum status status = request->command->handle(request, writer);
+
+    turn_end_taking(node);
+    if (node->turn->damage.failed_reads == failed_reads)
+        return status;
+    if (status == OK && writer->status == OK &&
+        (request->despite = malloc(writer->size)) != NULL) {
+        memcpy(request->despite, writer->data, writer->size);
+        request->despite_size = writer->size;
+    }
+    return turn_check(node, STORE_DAMAGED);
+}
+
+static enum status handle(struct request *request, struct mp_writer *writer)
+{
+    struct node *node = request->node;
+    const uint64_t seq = batch_newest_seq(node);
+    const enum status status = request->command->handle(request, writer);
+
+    if (status == STORE_DAMAGED && request->error[0] == '\0')
+        (void)turn_check(node, status);
+    if (status == OK && ARGUMENT(request, who)->given && !node->turn->failed)
+        (void)turn_check(node, authors_note(node, seq, ARGUMENT(request, who)->text));
+    return status;
 }
 
 /* Queue the reply.  If the turn has already failed, server_fail_all() replies instead. */
@@ -130,7 +184,7 @@ static void answer(struct node *node, struct request *request, enum status statu
     if (request->stage == REQUEST_PARKED)
         node->server->count--;
     request->stage = REQUEST_ANSWERED;
-    if (!may_run_again(request)) {
+    if (!may_run_again(request) && !may_start_again(request)) {
         free(request->bytes);
         request->bytes = NULL;
         request->size = 0;
@@ -156,7 +210,6 @@ static bool room_to_park(const struct node *node, const struct request *request)
 static void run(struct node *node, struct request *request)
 {
     CLEANUP(mp_writer_done) struct mp_writer writer = { 0 };
-    const uint64_t seq = batch_newest_seq(node);
     enum status status;
 
     /* Replies to writers and followers do not report freshness, so they need not wait for
@@ -165,10 +218,11 @@ static void run(struct node *node, struct request *request)
         beats_take_all_waiting(node);
     mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);
     write_preamble(&writer, request, OK);
-    status = request->command->handle(request, &writer);
-    if (status == OK && ARGUMENT(request, who)->given && !node->turn->failed)
-        (void)turn_check(node, authors_note(node, seq, ARGUMENT(request, who)->text));
+    status = request->failed_reads != 0 ? handle_despite_damage(request, &writer)
+                                        : handle(request, &writer);
+    request->failed_reads += node->turn->damage.has_failed_turn;
     if (status == AGAIN && !node->turn->failed) {
+        request->has_waited = true;
         if (request->stage == REQUEST_PARKED)
             return;
         if (room_to_park(node, request)) {
@@ -277,7 +331,24 @@ void server_drop_all(struct node *node)
     node->server->count = 0;
 }
 
-/* Set the error of a failed write.  An import or its undo consists of many requests, and the
+static void say_damaged(struct request *request, const char *what)
+{
+    const char *chapter = damage_of_copies(request->node);
+
+    if (chapter != NULL && !request->node->turn->damage.is_local)
+        (void)request_refuse(
+            request, REFUSAL("copy-damaged"), STORE_DAMAGED,
+            "chapterctl status   (try again once it shows no damaged copy)",
+            "this node's copy of the data of %s is damaged, and is being fetched "
+            "again. %s.",
+            chapter, what);
+    else
+        (void)request_refuse(request, REFUSAL("store-damaged"), STORE_DAMAGED,
+                             full_remedy(FULL_DAMAGED), "%s, and this request needs it. %s.",
+                             full_text(FULL_DAMAGED), what);
+}
+
+/* Set the error of a failed turn.  An import or its undo consists of many requests, and the
  * earlier ones may have succeeded. */
 static void say_why(struct request *request, enum status status)
 {
@@ -287,7 +358,9 @@ static void say_why(struct request *request, enum status status)
                              "chapterctl import list)"
                            : "Nothing was changed";
 
-    if (status == NO_SPACE || status == STORE_DAMAGED)
+    if (status == STORE_DAMAGED && !store_is_gone(request->node->turn->store))
+        say_damaged(request, what);
+    else if (status == NO_SPACE || status == STORE_DAMAGED)
         (void)request_error(request, status, full_remedy(cause), "%s. %s.", full_text(cause),
                             what);
     else if (status == REFUSED)
@@ -300,13 +373,40 @@ static void say_why(struct request *request, enum status status)
                             "the store failed (%s). %s.", status_text(status), what);
 }
 
-void server_fail_all(struct node *node, enum status status)
+/* Prepare a request of a dropped turn to run again.  Return false if it must fail. */
+static bool reset(struct request *request, bool by_read)
+{
+    if (request->failed_reads != 0)
+        return request->failed_reads == 1 && diagnoses(request) && may_run_again(request);
+    if (may_run_again(request))
+        return true;
+    if (!by_read || !may_start_again(request))
+        return false;
+    struct request fresh = { .next = request->next,
+                             .node = request->node,
+                             .link = request->link,
+                             .uid = request->uid,
+                             .bytes = request->bytes,
+                             .size = request->size,
+                             .arrived_ms = request->arrived_ms,
+                             .stage = request->stage };
+
+    free(request->listed);
+    *request = fresh;
+    return parse_request(request) == OK && check_asker(request) == OK;
+}
+
+void server_fail_all(struct node *node, enum status status, bool by_read)
 {
     for (struct request *request = node->server->first; request != NULL;
          request = request->next) {
         if (request->stage != REQUEST_ANSWERED)
             continue;
-        if (may_run_again(request)) {
+        if (request->despite != NULL) {
+            turn_send(node, request->link, slice_of(request->despite, request->despite_size));
+            continue;
+        }
+        if (reset(request, by_read)) {
             request->stage = REQUEST_PARKED;
             request->due_ms = turn_now(node);
             node->server->count++;
@@ -341,6 +441,12 @@ static bool must_queue(struct request *request)
     return true;
 }
 
+static bool days_wait_for_repair(const struct node *node)
+{
+    return damage_holds(node, "days_turn") || damage_holds(node, "lapse_turn") ||
+           damage_holds(node, DAMAGE_JOBS);
+}
+
 /* R23.6, R23.8: when a count date begins, writes wait until the members have been counted.
  * They also wait for the day's lapses, unless the request is to make those. */
 static enum status await_count(struct request *request)
@@ -354,6 +460,10 @@ static enum status await_count(struct request *request)
     if (!day_start_holds(node) &&
         (strcmp(request->command->name, "members.lapse") == 0 || !lapse_holds(node)))
         return OK;
+    if (turn_now(node) >= request->arrived_ms + OPENING_WAIT_MS && days_wait_for_repair(node)) {
+        say_why(request, STORE_DAMAGED);
+        return STORE_DAMAGED;
+    }
     if (node->turn->full_since_ms != 0 &&
         turn_now(node) >= request->arrived_ms + 2 * (int64_t)FULL_PAUSE_MS) {
         say_why(request, NO_SPACE);

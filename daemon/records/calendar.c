@@ -110,6 +110,7 @@ enum status calendar_load(struct node *node, struct store_txn *txn)
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     const uint32_t generation =
         node->feeds->list[feeds_find(node, "hq")]->stored.tier[TIER_FEDERATION].generation;
+    const struct calendar before = *node->calendar;
     struct change change;
     enum status status;
 
@@ -122,6 +123,8 @@ enum status calendar_load(struct node *node, struct store_txn *txn)
     status = store_cursor_open(txn, generation, TIERS_FEDERATION, 0, &cursor);
     while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK)
         read_change(node, &change);
+    if (status != NOT_FOUND)
+        *node->calendar = before;
     node->pending_work->tallies_due = node->calendar->newest != 0;
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
         node->pending_work->tallies[i] = node->pending_work->tallies_due;

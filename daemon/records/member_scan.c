@@ -52,11 +52,14 @@ static enum status next_row(struct member_scan *scan)
     if (scan->rows_left == 0)
         return AGAIN;
     if (scan->hq_generation != 0 && !(scan->row.tiers & TIERS_HQ) &&
-        !value_is_removal(scan->row.value[TIER_FEDERATION]) &&
-        store_get_row(scan->txn, scan->hq_generation, scan->row.id, &row) == OK &&
-        (row.tiers & TIERS_HQ)) {
-        scan->row.tiers |= TIERS_HQ;
-        scan->row.value[TIER_HQ] = row.value[TIER_HQ];
+        !value_is_removal(scan->row.value[TIER_FEDERATION])) {
+        status = store_get_row(scan->txn, scan->hq_generation, scan->row.id, &row);
+        if (status != OK && status != NOT_FOUND)
+            return status;
+        if (status == OK && (row.tiers & TIERS_HQ)) {
+            scan->row.tiers |= TIERS_HQ;
+            scan->row.value[TIER_HQ] = row.value[TIER_HQ];
+        }
     }
     scan->rows_left--;
     if (scan->position != NULL)

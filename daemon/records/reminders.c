@@ -205,19 +205,26 @@ static enum status save_one(struct node *node, const struct store_feed *feed,
 }
 
 /* Save the erasure records above a sequence number that the generation `next` lacks.
- * Unreadable rows are skipped, because the feed may be replaced in order to repair them. */
+ * Unreadable rows are skipped if the feed is being replaced in order to repair them. */
 static enum status save_missing(struct node *node, const struct store_feed *feed,
                                 uint64_t above_seq, uint32_t next)
 {
     const uint32_t held = feed->tier[TIER_FEDERATION].generation;
+    const uint32_t index = feeds_find(node, feed->origin);
+    const bool is_repair =
+        next != 0 && node->feeds->list[index]->replica.tier[TIER_FEDERATION].damaged;
     uint8_t id[ID_SIZE] = { 0 };
     struct store_row row;
     enum status status = OK;
 
+    if (is_repair)
+        turn_begin_taking(node);
     while (status == OK && erased_next_id(node, held, RECORD_ERASURE, id))
         if (!get_row(node, next, id, &row) && get_row(node, held, id, &row) &&
             row.type == RECORD_ERASURE && row.seq[TIER_FEDERATION] > above_seq)
             status = save_one(node, feed, &row);
+    if (is_repair)
+        turn_end_taking(node);
     return status;
 }
 

@@ -476,6 +476,7 @@ static bool walk_step(struct node *node, struct walk *walk)
         link != NULL && link->greeted && link->unpacks && node->self->config.packs;
     const size_t fill_size =
         outflow_chunk_size(&walks->outflow, count_with_credit(walks), packs);
+    const unsigned failed_reads = node->turn->damage.failed_reads;
     struct mp_writer *writer;
     bool more = false;
     size_t packed;
@@ -485,7 +486,11 @@ static bool walk_step(struct node *node, struct walk *walk)
         return false;
     }
     writer = turn_writer(node);
-    if (write_chunk(node, walk, fill_size, writer, &more) != OK) {
+    turn_begin_taking(node); /* one damaged feed must not keep the others from being served */
+    const enum status status = write_chunk(node, walk, fill_size, writer, &more);
+
+    turn_end_taking(node);
+    if (status != OK || node->turn->damage.failed_reads != failed_reads) {
         refuse(node, walk->link, walk->request, REFUSAL_BUSY);
         return false;
     }

@@ -197,7 +197,7 @@ static bool frees_much(struct node *node, uint32_t index, unsigned tiers)
     const uint32_t former = node->feeds->list[index]->stored.tier[tier].generation;
     struct digest_sum sum;
 
-    return former != 0 &&
+    return former != 0 && !node->feeds->list[index]->replica.tier[tier].damaged &&
            store_get_sum(&node->turn->txn, former, (enum tier)tier, &sum) == OK &&
            sum.count > DELTA_ONE_TURN_MAX &&
            sum.bytes > store_used_bytes(node->turn->store) / COMPACT_SHARE;

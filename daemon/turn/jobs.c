@@ -88,6 +88,9 @@ static void run(struct node *node, struct job *job)
     job->dropped = false;
     job->commits_failed = node->turn->counters.commits_failed;
     job->ended = job->kind->slice(node, job);
+    /* A job that can undo its slice pauses when it does so. */
+    if (node->turn->damage.has_failed_turn && job->kind->undo == NULL)
+        job->resume_ms = turn_now(node) + JOB_PAUSE_MS;
     if (!job->stays)
         to_the_end(node, job);
 }

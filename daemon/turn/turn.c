@@ -11,21 +11,74 @@
 
 /* --- the turn's transaction ------------------------------------------------------------- */
 
+static void note_read(struct damage *damage, enum status status, uint32_t generation)
+{
+    damage->failed_reads++;
+    if (damage->status != OK)
+        return;
+    damage->status = status;
+    damage->generation = generation;
+}
+
+static void fail(struct turn *turn, enum status status, bool by_read)
+{
+    if (turn->failed)
+        return;
+    turn->failed = true;
+    turn->error = status;
+    turn->damage.has_failed_turn = by_read;
+    turn->damage.failed_step = turn->damage.step;
+}
+
+/* The caller has found a value that does not parse, or passes a failed read on. */
 enum status turn_check(struct node *node, enum status status)
 {
-    if (status != OK && !node->turn->failed) {
-        node->turn->failed = true;
-        node->turn->error = status;
-    }
+    if (status == STORE_DAMAGED && !node->turn->failed)
+        note_read(&node->turn->damage, status, 0);
+    if (status != OK)
+        fail(node->turn, status, status == STORE_DAMAGED);
     return status;
+}
+
+/* After a failed write, LMDB refuses all reads.  That is no sign of damage. */
+static bool watch(void *context, enum status status, uint32_t generation)
+{
+    struct turn *turn = context;
+    const bool is_read = status != NO_SPACE && !turn->failed;
+
+    if (is_read)
+        note_read(&turn->damage, status, generation);
+    if (turn->damage.is_taken)
+        return false;
+    fail(turn, status, is_read);
+    return true;
+}
+
+void turn_begin_taking(struct node *node)
+{
+    ASSERT(!node->turn->damage.is_taken);
+    node->turn->damage.is_taken = true;
+}
+
+void turn_end_taking(struct node *node)
+{
+    node->turn->damage.is_taken = false;
+}
+
+static struct store_txn *watched(struct node *node, enum status begun)
+{
+    if (turn_check(node, begun) != OK)
+        return NULL;
+    node->turn->txn.watcher = watch;
+    node->turn->txn.watcher_context = node->turn;
+    return &node->turn->txn;
 }
 
 struct store_txn *turn_read(struct node *node)
 {
-    if (node->turn->txn.handle == NULL &&
-        turn_check(node, store_begin_read(node->turn->store, &node->turn->txn)) != OK)
-        return NULL;
-    return &node->turn->txn;
+    if (node->turn->txn.handle != NULL)
+        return &node->turn->txn;
+    return watched(node, store_begin_read(node->turn->store, &node->turn->txn));
 }
 
 struct store_txn *turn_write(struct node *node)
@@ -34,9 +87,7 @@ struct store_txn *turn_write(struct node *node)
         return &node->turn->txn;
     store_abort(&node->turn->txn);
     node->turn->writes_of_events = 0;
-    if (turn_check(node, store_begin_write(node->turn->store, &node->turn->txn)) != OK)
-        return NULL;
-    return &node->turn->txn;
+    return watched(node, store_begin_write(node->turn->store, &node->turn->txn));
 }
 
 /* --- outgoing --------------------------------------------------------------------------- */

@@ -4,13 +4,17 @@
  * One iteration is called a turn, and all its writes form one transaction. Code that runs in a
  * turn gets the transaction from turn_read() or turn_write(), and queues messages with
  * turn_send(). node.c sends the messages after the commit. If a write fails, node.c rolls the
- * transaction back and drops the messages. */
+ * transaction back and drops the messages.
+ *
+ * A read that fails with anything but NOT_FOUND fails the turn too, whatever its caller does with
+ * the status. Nothing that was derived from it is stored, signed or sent. damage.h says what follows. */
 #ifndef CHAPTERD_TURN_TURN_H
 #define CHAPTERD_TURN_TURN_H
 
 #include "chapterd/control.h"
 #include "daemon/io/store.h"
 #include "daemon/io/transport.h"
+#include "daemon/turn/damage.h"
 
 struct id_set;
 struct node;
@@ -40,7 +44,7 @@ struct turn {
     struct transport *transport;
     struct store_txn txn;
     uint64_t number; /* of this turn, counted from startup */
-    bool failed;     /* a write failed, so roll back the turn and reload the state */
+    bool failed;     /* a read or write failed, so roll back the turn and reload the state */
     enum status error;
     bool more; /* background work is ready, so the next turn must not wait */
     struct outgoing *out;
@@ -63,6 +67,7 @@ struct turn {
     size_t deferred_count;
     int64_t burst_until_ms;
     int64_t merge_retry_ms;
+    struct damage damage;
     struct counters counters;
 };
 
@@ -74,6 +79,10 @@ struct store_txn *turn_read(struct node *node);
 struct store_txn *turn_write(struct node *node);
 /* Mark the turn as failed if status is not OK, keeping the first error. Return status. */
 enum status turn_check(struct node *node, enum status status);
+/* Take failed reads until turn_end_taking(), so that they do not fail the turn. They are still
+ * reported. This is only for code that finds or repairs damage, or that refuses on any failure. */
+void turn_begin_taking(struct node *node);
+void turn_end_taking(struct node *node);
 /* Queue a copy of the bytes, to be sent after the commit. */
 void turn_send(struct node *node, transport_link link, struct slice bytes);
 void turn_publish(struct node *node, const char *topic, struct slice bytes);

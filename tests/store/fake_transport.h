@@ -3,10 +3,11 @@
  *
  * The stubs have no peers, publish nothing and never wait.  A fixture defines struct transport
  * and the variable `fake` before it includes this header.  It then defines transport_receive()
- * and transport_send(). */
+ * and transport_send().  A fixture with peers defines FAKE_HAS_PEERS and the first group too. */
 #ifndef CHAPTERD_FAKE_TRANSPORT_H
 #define CHAPTERD_FAKE_TRANSPORT_H
 
+#ifndef FAKE_HAS_PEERS
 enum status transport_open(const struct transport_config *config, struct transport **out)
 {
     (void)config;
@@ -17,13 +18,6 @@ enum status transport_open(const struct transport_config *config, struct transpo
 void transport_close(struct transport **transport)
 {
     *transport = NULL;
-}
-
-enum status transport_wait(struct transport *transport, int64_t timeout_ms)
-{
-    (void)transport;
-    (void)timeout_ms;
-    return TIMEOUT;
 }
 
 enum status transport_publish(struct transport *transport, const char *topic, struct slice data)
@@ -39,14 +33,6 @@ bool transport_has_subscriber(struct transport *transport, const char *topic)
     (void)transport;
     (void)topic;
     return false;
-}
-
-void transport_subscribe(struct transport *transport, transport_link link,
-                         const struct transport_topics *topics)
-{
-    (void)transport;
-    (void)link;
-    (void)topics;
 }
 
 enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SIZE],
@@ -66,6 +52,29 @@ void transport_hang_up(struct transport *transport, transport_link link)
 {
     (void)transport;
     (void)link;
+}
+
+bool transport_is_gone(struct transport *transport, transport_link link)
+{
+    (void)transport;
+    (void)link;
+    return false;
+}
+#endif
+
+enum status transport_wait(struct transport *transport, int64_t timeout_ms)
+{
+    (void)transport;
+    (void)timeout_ms;
+    return TIMEOUT;
+}
+
+void transport_subscribe(struct transport *transport, transport_link link,
+                         const struct transport_topics *topics)
+{
+    (void)transport;
+    (void)link;
+    (void)topics;
 }
 
 void transport_expect(struct transport *transport, transport_link link, int64_t silence_ms,
@@ -93,13 +102,6 @@ size_t transport_queued(struct transport *transport, transport_link link)
     (void)transport;
     (void)link;
     return 0;
-}
-
-bool transport_is_gone(struct transport *transport, transport_link link)
-{
-    (void)transport;
-    (void)link;
-    return false;
 }
 
 void transport_cut(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms)

@@ -176,8 +176,10 @@ static void look_room(struct diagnosis *diagnosis)
     const enum full_cause cause = full_worst_cause(node);
 
     /* The other causes have findings of their own. */
-    if (full_effect(node) != NULL && cause != FULL_DISK && cause != FULL_STORE &&
-        cause != FULL_DELETED)
+    if (node->turn->damage.is_local)
+        tell(diagnosis, "room", full_remedy(FULL_DAMAGED), "%s", full_text(FULL_DAMAGED));
+    else if (full_effect(node) != NULL && cause != FULL_DISK && cause != FULL_STORE &&
+             cause != FULL_DELETED)
         tell(diagnosis, "room", full_remedy(cause), "%s", full_text(cause));
     else
         look_disk(diagnosis, used);

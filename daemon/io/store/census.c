@@ -27,13 +27,13 @@ static struct slice counter_key(uint8_t buffer[COUNTER_KEY_SIZE], uint32_t gener
     return slice_of(buffer, 4 + size);
 }
 
-static enum status count_decode(struct slice value, uint64_t *out_count)
+static enum status count_decode(struct store_txn *txn, struct slice value, uint64_t *out_count)
 {
     struct unpacker unpacker = unpacker_of(value);
     const uint64_t count = unpack_u64(&unpacker);
 
     if (!unpacked_all(&unpacker))
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     *out_count = count;
     return OK;
 }
@@ -50,11 +50,11 @@ enum status store_census_add(struct store_txn *txn, uint32_t generation,
     enum status status = table_get(txn, TABLE_CENSUS, counter, &value);
 
     if (status == OK)
-        status = count_decode(value, &count);
+        status = count_decode(txn, value, &count);
     if (status != OK && status != NOT_FOUND)
         return status;
     if (ckd_add(&count, count, delta))
-        return STORE_DAMAGED; /* the counter would underflow or overflow */
+        return store_damaged(txn); /* the counter would underflow or overflow */
     if (count == 0)
         return table_delete(txn, TABLE_CENSUS, counter);
     pack_u64(&packer, count);
@@ -78,8 +78,8 @@ enum status store_census_scan(struct store_txn *txn, uint32_t generation, const 
            slice_begins(key, from)) {
         uint64_t count = 0;
 
-        if (key.size != COUNTER_KEY_SIZE || count_decode(value, &count) != OK)
-            return STORE_DAMAGED;
+        if (key.size != COUNTER_KEY_SIZE || count_decode(txn, value, &count) != OK)
+            return store_damaged(txn);
         status = visit(context, key.data + 4, count);
     }
     return status == NOT_FOUND ? OK : status;
@@ -101,7 +101,7 @@ enum status store_census_next_generation(struct store_txn *txn, uint32_t *genera
     if (status != OK)
         return status;
     if (key.size != COUNTER_KEY_SIZE)
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     struct unpacker unpacker = unpacker_of(key);
 
     *generation = unpack_u32(&unpacker);
@@ -122,10 +122,10 @@ static enum status next_counter(struct store_txn *txn, uint32_t generation,
     if (status != OK)
         return status;
     if (found.size != COUNTER_KEY_SIZE)
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     if (!slice_begins(found, slice_of(buffer, 4)))
         return NOT_FOUND;
-    if ((status = count_decode(value, out_count)) == OK)
+    if ((status = count_decode(txn, value, out_count)) == OK)
         memcpy(out_key, found.data + 4, CENSUS_KEY_SIZE);
     return status;
 }
@@ -148,7 +148,7 @@ enum status store_census_merge(struct store_txn *txn, uint32_t generation, int s
     ASSERT(generation != 0 && (sign == 1 || sign == -1));
     while ((status = next_counter(txn, generation, key, key, &count)) == OK) {
         if (count > INT64_MAX)
-            return STORE_DAMAGED;
+            return store_damaged(txn);
         status = store_census_add(txn, 0, key, sign * (int64_t)count);
         if (status != OK || !step_key(key))
             return status;

@@ -14,8 +14,7 @@ enum status store_cursor_open(struct store_txn *txn, uint32_t generation, unsign
     enum status status = table_scan_open(txn, TABLE_RECORDS, SLICE_NONE, &scan);
 
     if (status == OK)
-        *out = (struct store_cursor){ scan.cursor, generation, tiers,
-                                      after,       false,      scan.deferred };
+        *out = (struct store_cursor){ scan.cursor, generation, tiers, after, false, txn };
     return status;
 }
 
@@ -28,19 +27,21 @@ static enum status next_row(struct store_cursor *cursor, struct change *out_chan
                                .started = cursor->started,
                                .prefix = slice_of(first.data, sizeof cursor->generation),
                                .table = TABLE_RECORDS,
-                               .deferred = cursor->deferred };
+                               .txn = cursor->txn };
     struct slice key;
     struct slice value;
-    uint32_t generation;
     enum status status;
 
     if (!cursor->started && cursor->after == UINT64_MAX)
         return NOT_FOUND; /* there is no higher sequence number */
     cursor->started = true;
-    if ((status = table_scan_next(&scan, &key, &value)) != OK ||
-        (status = row_decode(key, value, &generation, out_change)) != OK)
+    if ((status = table_scan_next(&scan, &key, &value)) != OK)
         return status;
-    return generation == cursor->generation ? OK : NOT_FOUND;
+    if (key.size == ROW_KEY_SIZE && !slice_begins(key, scan.prefix))
+        return NOT_FOUND; /* damage to the next generation does not concern this one */
+    return row_decode(key, value, out_change)
+               ? OK
+               : store_damaged_in(cursor->txn, cursor->generation);
 }
 
 enum status store_cursor_next(struct store_cursor *cursor, struct change *out_change)

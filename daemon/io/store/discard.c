@@ -38,7 +38,8 @@ static struct slice discard_key(uint8_t buffer[DISCARD_KEY_SIZE], uint32_t gener
     return slice_of(buffer, DISCARD_KEY_SIZE);
 }
 
-static enum status discard_decode(struct slice key, struct slice value, struct discard *out)
+static enum status discard_decode(struct store_txn *txn, struct slice key, struct slice value,
+                                  struct discard *out)
 {
     struct unpacker place = unpacker_of(key);
     struct unpacker unpacker = unpacker_of(value);
@@ -49,7 +50,7 @@ static enum status discard_decode(struct slice key, struct slice value, struct d
     out->tiers = unpack_u8(&unpacker);
     good = unpack_origin(&unpacker, out->origin);
     out->reached = unpack_u64(&unpacker);
-    return good && unpacked_all(&place) && unpacked_all(&unpacker) ? OK : STORE_DAMAGED;
+    return good && unpacked_all(&place) && unpacked_all(&unpacker) ? OK : store_damaged(txn);
 }
 
 static enum status put_discard(struct store_txn *txn, const struct discard *discard)
@@ -78,7 +79,7 @@ enum status store_discard(struct store_txn *txn, const char *origin, uint32_t ge
     ASSERT(strnlen(origin, CODE_SIZE) < CODE_SIZE);
     status = table_get(txn, TABLE_DISCARDS, key, &value);
     if (status == OK)
-        status = discard_decode(key, value, &discard);
+        status = discard_decode(txn, key, value, &discard);
     if (status != OK && status != NOT_FOUND)
         return status;
     if ((tiers & ~discard.tiers) == 0)
@@ -96,37 +97,89 @@ static enum status first_discard(struct store_txn *txn, struct discard *out)
     struct slice value;
     enum status status = table_seek(txn, TABLE_DISCARDS, SLICE_NONE, &key, &value);
 
-    return status != OK ? status : discard_decode(key, value, out);
+    return status != OK ? status : discard_decode(txn, key, value, out);
 }
 
-/* Get the generation's next row. Return NOT_FOUND after the last. */
-static enum status next_row(struct store_txn *txn, const struct discard *discard,
-                            struct change *out_row)
+/* Get the first entry at or after `from` in the generation with which `from` begins. */
+static enum status seek_within(struct store_txn *txn, enum table table, struct slice from,
+                               struct slice *out_key, struct slice *out_value)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    enum status status =
-        store_cursor_open(txn, discard->generation, TIERS_BOTH, discard->reached, &cursor);
+    CLEANUP(table_scan_close) struct table_scan scan = { 0 };
+    enum status status = table_scan_open(txn, table, from, &scan);
 
-    return status != OK ? status : store_cursor_next(&cursor, out_row);
+    scan.prefix = slice_of(from.data, DISCARD_KEY_SIZE);
+    if (status != OK || (status = table_scan_next(&scan, out_key, out_value)) != OK)
+        return status;
+    return slice_begins(*out_key, scan.prefix) ? OK : NOT_FOUND;
+}
+
+/* Delete the index entries that damaged rows have left behind. */
+static enum status forget_index(struct store_txn *txn, const struct discard *discard,
+                                enum table table, store_sweep_visit *visit, void *context)
+{
+    uint8_t buffer[DISCARD_KEY_SIZE];
+    const struct slice prefix = discard_key(buffer, discard->generation);
+    uint8_t copy[INDEX_KEY_SIZE] = { 0 };
+    struct slice key;
+    struct slice value;
+    enum status status;
+
+    while ((status = seek_within(txn, table, prefix, &key, &value)) == OK) {
+        if (key.size > sizeof copy)
+            return store_damaged(txn);
+        memcpy(copy, key.data, key.size);
+        status = table_delete(txn, table, slice_of(copy, key.size));
+        if (status == OK && visit != NULL)
+            status = visit(context, discard->origin, copy + DISCARD_KEY_SIZE);
+        if (status != OK)
+            return status;
+    }
+    return status == NOT_FOUND ? OK : status;
 }
 
 /* Delete the sums, the census and the discard entry, once the rows are gone. */
-static enum status finish(struct store_txn *txn, const struct discard *discard)
+static enum status finish(struct store_txn *txn, const struct discard *discard,
+                          store_sweep_visit *visit, void *context)
 {
     uint8_t key[DISCARD_KEY_SIZE];
-    uint64_t left = 0;
-    enum status status = OK;
+    struct slice row;
+    struct slice value;
+    enum status status =
+        seek_within(txn, TABLE_RECORDS, discard_key(key, discard->generation), &row, &value);
+    const bool is_empty = status == NOT_FOUND;
 
+    if (is_empty && (status = forget_index(txn, discard, TABLE_BY_ID, visit, context)) == OK)
+        status = forget_index(txn, discard, TABLE_REMOVALS, NULL, NULL);
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
         if (discard->tiers & (1u << tier))
             status = sum_forget(txn, discard->generation, (enum tier)tier);
-    if (status == OK && !(discard->tiers & TIERS_FEDERATION))
-        status = store_count_rows(txn, discard->generation, 0, 1, &left);
-    if (status == OK && left == 0)
+    if (status == OK && (is_empty || (discard->tiers & TIERS_FEDERATION)))
         status = census_forget(txn, discard->generation);
     if (status == OK)
         status = table_delete(txn, TABLE_DISCARDS, discard_key(key, discard->generation));
     return status;
+}
+
+/* Remove the discarded tiers from a row. The generation may have been discarded because it is
+ * damaged, so a row that does not parse or does not match the index is simply deleted. */
+static enum status sweep_row(struct store_txn *txn, const struct discard *discard,
+                             struct slice key, struct slice value, store_sweep_visit *visit,
+                             void *context)
+{
+    struct change row;
+    bool is_indexed = false;
+    enum status status;
+
+    if (!row_decode(key, value, &row))
+        return table_delete(txn, TABLE_RECORDS, key);
+    const unsigned tiers = row.tiers & discard->tiers;
+
+    if (tiers == 0)
+        return OK;
+    status = row_drop_if_indexed(txn, discard->generation, row.seq, tiers, row.id, &is_indexed);
+    if (status == OK && !is_indexed)
+        status = table_delete(txn, TABLE_RECORDS, key);
+    return status == OK && visit != NULL ? visit(context, discard->origin, row.id) : status;
 }
 
 /* Process up to *left rows. Return NOT_FOUND when there are no more. */
@@ -134,18 +187,23 @@ static enum status sweep_rows(struct store_txn *txn, struct discard *discard, si
                               store_sweep_visit *visit, void *context)
 {
     for (; *left > 0; --*left) {
-        struct change row;
-        unsigned tiers;
-        enum status status = next_row(txn, discard, &row);
+        uint8_t buffer[ROW_KEY_SIZE];
+        struct slice key = row_key(buffer, discard->generation, discard->reached + 1);
+        struct slice value;
+        enum status status = discard->reached == UINT64_MAX
+                                 ? NOT_FOUND
+                                 : seek_within(txn, TABLE_RECORDS, key, &key, &value);
 
         if (status != OK)
             return status;
-        discard->reached = row.seq;
-        if ((tiers = row.tiers & discard->tiers) == 0)
-            continue;
-        if ((status = row_drop(txn, discard->generation, row.seq, tiers, row.id)) != OK)
-            return status;
-        if (visit != NULL && (status = visit(context, discard->origin, row.id)) != OK)
+        struct unpacker place = unpacker_of(key);
+
+        (void)unpack_u32(&place);
+        discard->reached = unpack_u64(&place);
+        if (!unpacked_all(&place))
+            return store_damaged(txn);
+        key = row_key(buffer, discard->generation, discard->reached);
+        if ((status = sweep_row(txn, discard, key, value, visit, context)) != OK)
             return status;
     }
     return OK;
@@ -171,7 +229,7 @@ enum status store_sweep(struct store_txn *txn, size_t max, store_sweep_visit *vi
         if (status == OK)
             status = put_discard(txn, &discard);
         else if (status == NOT_FOUND)
-            status = finish(txn, &discard);
+            status = finish(txn, &discard, visit, context);
         if (status != OK)
             return status;
     }

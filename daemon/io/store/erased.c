@@ -86,7 +86,8 @@ static struct slice purged_key(uint8_t buffer[PURGED_KEY_SIZE], const char *node
     return slice_of(buffer, PURGED_KEY_SIZE);
 }
 
-static enum status purged_decode(struct slice key, struct slice value, struct store_purged *out)
+static enum status purged_decode(struct store_txn *txn, struct slice key, struct slice value,
+                                 struct store_purged *out)
 {
     struct unpacker place = unpacker_of(key);
     struct unpacker unpacker = unpacker_of(value);
@@ -99,7 +100,7 @@ static enum status purged_decode(struct slice key, struct slice value, struct st
     purged.epoch = unpack_u64(&unpacker);
     purged.seq = unpack_u64(&unpacker);
     if (!good || !unpacked_all(&place) || !unpacked_all(&unpacker))
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     *out = purged;
     return OK;
 }
@@ -112,7 +113,7 @@ enum status store_get_purged(struct store_txn *txn, const char *node, const char
     struct slice value;
     const enum status status = table_get(txn, TABLE_PURGED, key, &value);
 
-    return status == OK ? purged_decode(key, value, out) : status;
+    return status == OK ? purged_decode(txn, key, value, out) : status;
 }
 
 enum status store_put_purged(struct store_txn *txn, const struct store_purged *purged)
@@ -140,5 +141,5 @@ enum status store_next_purged(struct store_txn *txn, const struct store_purged *
         (void)purged_key(from, after->node, after->origin);
     status = table_seek(txn, TABLE_PURGED, slice_of(from, after == NULL ? 0 : sizeof from),
                         &key, &value);
-    return status == OK ? purged_decode(key, value, out) : status;
+    return status == OK ? purged_decode(txn, key, value, out) : status;
 }

@@ -33,7 +33,8 @@ static void unpack_beat(struct unpacker *unpacker, struct signed_beat *out_beat)
     unpack_bytes(unpacker, out_beat->bytes, size);
 }
 
-static enum status feed_decode(struct slice key, struct slice value, struct store_feed *out)
+static enum status feed_decode(struct store_txn *txn, struct slice key, struct slice value,
+                               struct store_feed *out)
 {
     struct unpacker place = unpacker_of(key);
     struct unpacker unpacker = unpacker_of(value);
@@ -41,7 +42,7 @@ static enum status feed_decode(struct slice key, struct slice value, struct stor
 
     memset(out, 0, sizeof *out);
     if (!unpack_origin(&place, out->origin) || !unpacked_all(&place))
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         out->tier[tier].generation = unpack_u32(&unpacker);
         out->tier[tier].horizon = unpack_u64(&unpacker);
@@ -51,16 +52,16 @@ static enum status feed_decode(struct slice key, struct slice value, struct stor
     out->hold = (enum feed_hold)hold;
     out->hold_epoch = unpack_u64(&unpacker);
     unpack_beat(&unpacker, &out->beat);
-    return unpacked_all(&unpacker) && hold <= FEED_DIVERGED ? OK : STORE_DAMAGED;
+    return unpacked_all(&unpacker) && hold <= FEED_DIVERGED ? OK : store_damaged(txn);
 }
 
-static enum status feed_result(enum status status, struct slice key, struct slice value,
-                               struct store_feed *out)
+static enum status feed_result(struct store_txn *txn, enum status status, struct slice key,
+                               struct slice value, struct store_feed *out)
 {
     struct store_feed feed;
 
     if (status == OK)
-        status = feed_decode(key, value, &feed);
+        status = feed_decode(txn, key, value, &feed);
     if (status == OK)
         *out = feed;
     return status;
@@ -73,7 +74,7 @@ enum status store_get_feed(struct store_txn *txn, const char *origin, struct sto
     struct slice value;
     const enum status status = table_get(txn, TABLE_FEEDS, key, &value);
 
-    return feed_result(status, key, value, out);
+    return feed_result(txn, status, key, value, out);
 }
 
 enum status store_put_feed(struct store_txn *txn, const struct store_feed *feed)
@@ -107,5 +108,5 @@ enum status store_next_feed(struct store_txn *txn, const char *after, struct sto
     /* sorts just after this origin's key, which ends in a NUL */
     buffer[ORIGIN_KEY_SIZE - 1] = 1;
     status = table_seek(txn, TABLE_FEEDS, slice_of(buffer, sizeof buffer), &key, &value);
-    return feed_result(status, key, value, out);
+    return feed_result(txn, status, key, value, out);
 }

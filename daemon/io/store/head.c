@@ -48,7 +48,7 @@ static enum status delete_oldest(struct store_txn *txn, struct slice prefix)
     if (status != OK)
         return status;
     if (key.size != sizeof copy)
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     memcpy(copy, key.data, sizeof copy);
     return table_delete(txn, TABLE_HEADS, slice_of(copy, sizeof copy));
 }
@@ -105,7 +105,7 @@ enum status store_list_heads(struct store_txn *txn, const char *origin, struct s
         struct signed_head *head = &out[count++];
 
         if (value.size > sizeof head->bytes)
-            return STORE_DAMAGED;
+            return store_damaged(txn);
         head->size = (uint16_t)value.size;
         memcpy(head->bytes, value.data, value.size);
     }
@@ -115,13 +115,14 @@ enum status store_list_heads(struct store_txn *txn, const char *origin, struct s
 
 /* --- evidence ---------------------------------------------------------------------------- */
 
-static enum status evidence_decode(struct slice value, struct signed_head out_pair[2])
+static enum status evidence_decode(struct store_txn *txn, struct slice value,
+                                   struct signed_head out_pair[2])
 {
     struct unpacker unpacker = unpacker_of(value);
 
     unpack_signed_head(&unpacker, &out_pair[0]);
     unpack_signed_head(&unpacker, &out_pair[1]);
-    return unpacked_all(&unpacker) ? OK : STORE_DAMAGED;
+    return unpacked_all(&unpacker) ? OK : store_damaged(txn);
 }
 
 static bool is_envelope(const struct signed_head *head, struct slice envelope)
@@ -175,7 +176,7 @@ enum status store_list_evidence(struct store_txn *txn, const char *origin,
 
     while (status == OK && count < max &&
            (status = table_scan_next(&scan, &key, &value)) == OK && slice_begins(key, prefix))
-        if ((status = evidence_decode(value, out[count++])) != OK)
+        if ((status = evidence_decode(txn, value, out[count++])) != OK)
             return status;
     *out_count = count;
     return status == NOT_FOUND ? OK : status;

@@ -36,7 +36,8 @@ static struct slice key_of(uint8_t buffer[NUMBER_SIZE], uint64_t number)
     return slice_of(buffer, NUMBER_SIZE);
 }
 
-static enum status decode(struct slice key, struct slice value, struct record *out)
+static enum status decode(struct store_txn *txn, struct slice key, struct slice value,
+                          struct record *out)
 {
     struct unpacker place = unpacker_of(key);
     struct unpacker unpacker = unpacker_of(value);
@@ -47,7 +48,7 @@ static enum status decode(struct slice key, struct slice value, struct record *o
     out->is_range = range_is_one(out->value);
     if (!unpacked_all(&place) || !unpacked_all(&unpacker) ||
         (out->is_range && range_decode(out->last, out->time_s, out->value, &out->range) != OK))
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     out->first = out->is_range ? out->range.first : out->last;
     return OK;
 }
@@ -63,7 +64,7 @@ static enum status seek(struct store_txn *txn, uint64_t number, struct record *o
     if ((status = history_end_range(txn)) != OK ||
         (status = table_seek(txn, TABLE_HISTORY, key_of(buffer, number), &key, &value)) != OK)
         return status;
-    return decode(key, value, out);
+    return decode(txn, key, value, out);
 }
 
 static struct slice entry_of(const struct record *record, uint64_t number,
@@ -157,7 +158,7 @@ enum status store_next_history(struct store_txn *txn, uint64_t after,
     if (status != OK)
         return status;
     if (record.last <= after) /* the table is out of order */
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     out->number = record.first > after ? record.first : after + 1;
     out->time_s = record.time_s;
     out->value = entry_of(&record, out->number, out->expanded);
@@ -195,7 +196,7 @@ enum status store_scan_history(struct store_txn *txn, uint64_t before,
     if (status == OK)
         status = table_scan_open(txn, TABLE_HISTORY, key_of(buffer, before), &scan);
     while (status == OK && (status = table_scan_previous(&scan, &key, &value)) == OK &&
-           (status = decode(key, value, &record)) == OK)
+           (status = decode(txn, key, value, &record)) == OK)
         status = visit_record(&record, before, visit, context);
     return status == NOT_FOUND || status == AGAIN ? OK : status;
 }

@@ -30,8 +30,8 @@ static struct slice index_key(uint8_t buffer[INDEX_KEY_SIZE], uint32_t generatio
     return slice_of(buffer, INDEX_KEY_SIZE);
 }
 
-enum status index_get(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
-                      struct row_index *out_index)
+enum status index_examine(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
+                          struct row_index *out_index, bool *out_sound)
 {
     uint8_t key[INDEX_KEY_SIZE];
     struct slice value;
@@ -42,6 +42,7 @@ enum status index_get(struct store_txn *txn, uint32_t generation, const uint8_t 
 
     if (status == NOT_FOUND) {
         *out_index = index;
+        *out_sound = true;
         return OK;
     }
     if (status != OK)
@@ -51,11 +52,19 @@ enum status index_get(struct store_txn *txn, uint32_t generation, const uint8_t 
     index.tiers = form & TIERS_BOTH;
     index.seq[0] = unpack_u64(&unpacker);
     index.seq[1] = form == FORM_SPLIT ? unpack_u64(&unpacker) : index.seq[0];
-    if (!unpacked_all(&unpacker) || index.tiers == 0 ||
-        (form != FORM_SPLIT && form != index.tiers))
-        return STORE_DAMAGED;
+    *out_sound = unpacked_all(&unpacker) && index.tiers != 0 &&
+                 (form == FORM_SPLIT || form == index.tiers);
     *out_index = index;
     return OK;
+}
+
+enum status index_get(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
+                      struct row_index *out_index)
+{
+    bool is_sound = false;
+    const enum status status = index_examine(txn, generation, id, out_index, &is_sound);
+
+    return status == OK && !is_sound ? store_damaged_in(txn, generation) : status;
 }
 
 enum status index_put(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
@@ -100,7 +109,9 @@ enum status store_next_id(struct store_txn *txn, uint32_t generation,
     if (unpack_u32(&unpacker) != generation)
         return NOT_FOUND;
     unpack_bytes(&unpacker, out_id, ID_SIZE);
-    return unpacked_all(&unpacker) && memcmp(out_id, after, ID_SIZE) > 0 ? OK : STORE_DAMAGED;
+    return unpacked_all(&unpacker) && memcmp(out_id, after, ID_SIZE) > 0
+               ? OK
+               : store_damaged_in(txn, generation);
 }
 
 unsigned index_tiers_at(const struct row_index *index, uint64_t seq)

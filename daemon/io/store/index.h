@@ -15,6 +15,9 @@ struct row_index {
 /* Get an entry. If there is none, return OK and an empty index. */
 enum status index_get(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
                       struct row_index *out_index) MUST_CHECK;
+/* Do the same, but report an entry that does not parse in *out_sound instead of failing. */
+enum status index_examine(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
+                          struct row_index *out_index, bool *out_sound) MUST_CHECK;
 enum index_entry { INDEX_EXISTING, INDEX_NEW, INDEX_NEW_UNSORTED };
 /* Store an entry. An empty index deletes it. */
 enum status index_put(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],

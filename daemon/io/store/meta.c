@@ -34,7 +34,7 @@ static enum status get_uint(struct store_txn *txn, struct slice key, uint64_t *o
     unpacker = unpacker_of(value);
     number = unpack_u64(&unpacker);
     if (!unpacked_all(&unpacker))
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     *out = number;
     return OK;
 }
@@ -80,7 +80,7 @@ enum status store_next_meta(struct store_txn *txn, const char *prefix, const cha
         return status;
     if (key.size < strlen(prefix) || memcmp(key.data, prefix, strlen(prefix)) != 0)
         return NOT_FOUND;
-    return slice_copy_text(key, out_name, META_NAME_SIZE) ? OK : STORE_DAMAGED;
+    return slice_copy_text(key, out_name, META_NAME_SIZE) ? OK : store_damaged(txn);
 }
 
 enum status store_get_meta_text(struct store_txn *txn, const char *name, char *out, size_t size)
@@ -91,7 +91,7 @@ enum status store_get_meta_text(struct store_txn *txn, const char *name, char *o
     out[0] = '\0';
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
-    return slice_copy_text(value, out, size) ? OK : STORE_DAMAGED;
+    return slice_copy_text(value, out, size) ? OK : store_damaged(txn);
 }
 
 enum status store_get_meta_uint(struct store_txn *txn, const char *name, uint64_t *out)

@@ -27,7 +27,6 @@ static enum status check_table(struct store_txn *txn, enum table table)
     if ((status = table_count(txn, table, &left)) != OK ||
         (status = table_scan_open(txn, table, SLICE_NONE, &scan)) != OK)
         return status;
-    scan.deferred = NULL; /* visit every entry that LMDB has counted */
     for (; (status = table_scan_next(&scan, &key, &value)) == OK; left--) {
         if (left == 0 || slice_compare(previous, key) >= 0 || !fits(table, key))
             return STORE_DAMAGED;
@@ -42,8 +41,10 @@ enum status store_check_order(struct store *store)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     enum status status = store_begin_snapshot(store, &txn);
+    struct store_txn stored = txn;
 
+    stored.deferred = NULL; /* visit every entry that LMDB has counted */
     for (int table = 0; table < TABLE_COUNT && status == OK; table++)
-        status = check_table(&txn, (enum table)table);
+        status = check_table(&stored, (enum table)table);
     return status;
 }

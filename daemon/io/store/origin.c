@@ -85,7 +85,7 @@ enum status store_next_edit_note(struct store_txn *txn, uint8_t id[ID_SIZE])
 
     if (status != OK)
         return status;
-    return uuid_parse(slice_of_text(name + strlen(NOTE_PREFIX)), id) ? OK : STORE_DAMAGED;
+    return uuid_parse(slice_of_text(name + strlen(NOTE_PREFIX)), id) ? OK : store_damaged(txn);
 }
 
 enum status store_delete_private(struct store_txn *txn, const uint8_t id[ID_SIZE])
@@ -130,7 +130,7 @@ enum status store_next_invite(struct store_txn *txn, const uint8_t after[HASH_SI
     if (status != OK)
         return status;
     if (key.size != HASH_SIZE)
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     memcpy(out_hash, key.data, HASH_SIZE);
     *out = value;
     return OK;

@@ -57,7 +57,7 @@ static enum status get_memberships(struct store_txn *txn, struct slice key, uint
     unpacker = unpacker_of(value);
     count = unpack_u64(&unpacker);
     if (!unpacked_all(&unpacker) || count == 0)
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     *out_count = count;
     return OK;
 }
@@ -87,11 +87,12 @@ static enum status count_person(struct store_txn *txn, const struct person *pers
     if ((status = get_memberships(txn, key, &count)) != OK)
         return status;
     if (!more && count == 0)
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     return put_memberships(txn, key, more ? count + 1 : count - 1);
 }
 
-static enum status decode_person(struct slice value, struct person *out_person)
+static enum status decode_person(struct store_txn *txn, struct slice value,
+                                 struct person *out_person)
 {
     if (value.size == PERSON_OF_SIZE_MAX && value.data[0] == PERSON_HASHED) {
         out_person->form = PERSON_HASHED;
@@ -99,7 +100,7 @@ static enum status decode_person(struct slice value, struct person *out_person)
         return OK;
     }
     if (value.size != 1 || value.data[0] != PERSON_ANONYMOUS)
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     *out_person = (struct person){ .form = PERSON_ANONYMOUS };
     return OK;
 }
@@ -111,7 +112,7 @@ static enum status get_person(struct store_txn *txn, struct slice key,
     const enum status status = table_get(txn, TABLE_PERSON_OF, key, &value);
 
     if (status != NOT_FOUND)
-        return status == OK ? decode_person(value, out_person) : status;
+        return status == OK ? decode_person(txn, value, out_person) : status;
     *out_person = (struct person){ .form = PERSON_NONE };
     return OK;
 }
@@ -183,7 +184,7 @@ enum status store_rebuild_clear(struct store_txn *txn, size_t max)
         if ((status = table_seek(txn, TABLE_PERSONS, hash, &key, &value)) != OK)
             return status == NOT_FOUND ? OK : status;
         if (key.size != sizeof buffer)
-            return STORE_DAMAGED;
+            return store_damaged(txn);
         memcpy(buffer, key.data, sizeof buffer);
         status = table_delete(txn, TABLE_PERSONS, hash);
     }
@@ -227,12 +228,12 @@ static enum status read_memberships(struct store_txn *txn, struct store_rebuild 
 
     while (status == OK && (status = table_scan_next(&scan, &key, &value)) == OK) {
         if (key.size != PERSON_OF_KEY_SIZE)
-            return STORE_DAMAGED;
+            return store_damaged(txn);
         if (max-- == 0) {
             memcpy(rebuild->read_to, key.data, key.size);
             return AGAIN;
         }
-        if ((status = decode_person(value, &person)) == OK)
+        if ((status = decode_person(txn, value, &person)) == OK)
             status = add_to_pass(rebuild, &person, true);
     }
     rebuild->has_read_all = status == NOT_FOUND;
@@ -258,7 +259,7 @@ static enum status write_counter(struct store_txn *txn, struct store_rebuild *re
     } while (min_queue_peek(&rebuild->deltas, &delta) == OK &&
              memcmp(delta.hash, rebuild->written_to, PERSON_HASH_SIZE) == 0);
     if (count <= 0)
-        return count == 0 ? OK : STORE_DAMAGED;
+        return count == 0 ? OK : store_damaged(txn);
     pack_u64(&packer, (uint64_t)count);
     return table_append(txn, TABLE_PERSONS, slice_of(rebuild->written_to, PERSON_HASH_SIZE),
                         slice_of(bytes, sizeof bytes), SLICE_NONE);
@@ -366,7 +367,7 @@ enum status store_next_membership(struct store_txn *txn, struct store_membership
         return status;
     unpacker = unpacker_of(key);
     if (key.size != PERSON_OF_KEY_SIZE || !unpack_origin(&unpacker, membership->origin))
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     unpack_bytes(&unpacker, membership->id, ID_SIZE);
     return store_get_membership(txn, membership, &hashed);
 }
@@ -411,11 +412,12 @@ enum status store_scan_shared_memberships(struct store_txn *txn, store_membershi
         struct unpacker unpacker = unpacker_of(key);
         struct person person;
 
-        if ((status = decode_person(value, &person)) != OK || person.form != PERSON_HASHED ||
+        if ((status = decode_person(txn, value, &person)) != OK ||
+            person.form != PERSON_HASHED ||
             !(*shared_byte(bitmap, person.hash) & 1u << person.hash[3] % 8))
             continue;
         if (key.size != PERSON_OF_KEY_SIZE || !unpack_origin(&unpacker, membership.origin)) {
-            status = STORE_DAMAGED;
+            status = store_damaged(txn);
             break;
         }
         unpack_bytes(&unpacker, membership.id, ID_SIZE);

@@ -35,7 +35,7 @@ static struct slice retained_key(uint8_t buffer[RETAINED_KEY_SIZE], const char *
     return slice_of(buffer, RETAINED_KEY_SIZE);
 }
 
-static enum status retained_decode(struct slice key, struct slice value,
+static enum status retained_decode(struct store_txn *txn, struct slice key, struct slice value,
                                    struct store_retained *out)
 {
     struct unpacker place = unpacker_of(key);
@@ -45,7 +45,7 @@ static enum status retained_decode(struct slice key, struct slice value,
 
     memset(&retained, 0, sizeof retained);
     if (!unpack_origin(&place, retained.origin))
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     retained.epoch = unpack_u64(&place);
     unpack_bytes(&place, retained.hash, HASH_SIZE);
     retained.generation = unpack_u32(&unpacker);
@@ -54,7 +54,7 @@ static enum status retained_decode(struct slice key, struct slice value,
     retained.flags = tiers_and_flags & ~TIERS_BOTH;
     unpack_signed_head(&unpacker, &retained.head);
     if (!unpacked_all(&place) || !unpacked_all(&unpacker))
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     *out = retained;
     return OK;
 }
@@ -67,7 +67,7 @@ enum status store_get_retained(struct store_txn *txn, const char *origin, uint64
     struct slice value;
     const enum status status = table_get(txn, TABLE_RETAINED, key, &value);
 
-    return status == OK ? retained_decode(key, value, out) : status;
+    return status == OK ? retained_decode(txn, key, value, out) : status;
 }
 
 enum status store_put_retained(struct store_txn *txn, const struct store_retained *retained)
@@ -106,7 +106,7 @@ enum status store_next_retained(struct store_txn *txn, const struct store_retain
         (void)retained_key(from, after->origin, after->epoch, after->hash);
     status = table_seek(txn, TABLE_RETAINED, slice_of(from, after == NULL ? 0 : sizeof from),
                         &key, &value);
-    return status == OK ? retained_decode(key, value, out) : status;
+    return status == OK ? retained_decode(txn, key, value, out) : status;
 }
 
 /* --- at the origin ------------------------------------------------------------------------ */
@@ -131,7 +131,7 @@ enum status store_get_offered(struct store_txn *txn, const uint8_t id[ID_SIZE],
     offered.put_seq = unpack_u64(&unpacker);
     offered.with_hq = unpack_u8(&unpacker) != 0;
     if (!unpacked_all(&unpacker))
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     *out = offered;
     return OK;
 }
@@ -167,7 +167,7 @@ enum status store_forget_offered(struct store_txn *txn, size_t max, bool *out_mo
             return OK;
         }
         if (status == OK && key.size != ID_SIZE)
-            status = STORE_DAMAGED;
+            status = store_damaged(txn);
         if (status != OK)
             return status;
         memcpy(id, key.data, ID_SIZE);

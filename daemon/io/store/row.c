@@ -66,16 +66,14 @@ static struct slice row_encode(const struct change *row, uint8_t buffer[STORED_R
     return slice_of(buffer, (size_t)(packer.at - buffer));
 }
 
-enum status row_decode(struct slice key, struct slice value, uint32_t *out_generation,
-                       struct change *out_row)
+bool row_decode(struct slice key, struct slice value, struct change *out_row)
 {
     struct unpacker place = unpacker_of(key);
     struct unpacker unpacker = unpacker_of(value);
     struct change row;
-    uint32_t generation;
 
     memset(&row, 0, sizeof row);
-    generation = unpack_u32(&place);
+    (void)unpack_u32(&place);
     row.seq = unpack_u64(&place);
     row.tiers = unpack_u8(&unpacker);
     row.type = (enum record_type)unpack_u8(&unpacker);
@@ -88,10 +86,9 @@ enum status row_decode(struct slice key, struct slice value, uint32_t *out_gener
         row.value[TIER_HQ] = unpack_slice(&unpacker, (size_t)(unpacker.end - unpacker.at));
     if (!unpacked_all(&place) || !unpacked_all(&unpacker) || row.tiers == 0 ||
         row.tiers > TIERS_BOTH)
-        return STORE_DAMAGED;
-    *out_generation = generation;
+        return false;
     *out_row = row;
-    return OK;
+    return true;
 }
 
 /* Get a row that the index points to. If it is missing, the store is damaged. */
@@ -101,17 +98,14 @@ static enum status row_get(struct store_txn *txn, uint32_t generation, uint64_t 
     uint8_t buffer[ROW_KEY_SIZE];
     const struct slice key = row_key(buffer, generation, seq);
     struct slice value;
-    uint32_t same;
-    enum status status = table_get(txn, TABLE_RECORDS, key, &value);
+    const enum status status = table_get(txn, TABLE_RECORDS, key, &value);
 
-    if (status == NOT_FOUND)
-        return STORE_DAMAGED;
-    if (status == OK)
-        status = row_decode(key, value, &same, out_row);
-    if (status == OK &&
-        ((tiers & ~out_row->tiers) != 0 || memcmp(out_row->id, id, ID_SIZE) != 0))
-        return STORE_DAMAGED;
-    return status;
+    if (status != OK && status != NOT_FOUND)
+        return status;
+    if (status == NOT_FOUND || !row_decode(key, value, out_row) ||
+        (tiers & ~out_row->tiers) != 0 || memcmp(out_row->id, id, ID_SIZE) != 0)
+        return store_damaged_in(txn, generation);
+    return OK;
 }
 
 /* --- tombstones -------------------------------------------------------------------------- */
@@ -163,7 +157,7 @@ enum status store_list_removals(struct store_txn *txn, uint32_t generation, unsi
         const struct slice id = unpack_slice(&unpacker, ID_SIZE);
 
         if (!unpacked_all(&place) || !unpacked_all(&unpacker))
-            return STORE_DAMAGED;
+            return store_damaged_in(txn, generation);
         if (!here || seq > up_to)
             break;
         if (wanted)
@@ -241,26 +235,32 @@ static enum status row_reduce(struct store_txn *txn, uint32_t generation, uint64
     return status;
 }
 
-enum status row_drop(struct store_txn *txn, uint32_t generation, uint64_t seq, unsigned tiers,
-                     const uint8_t id[ID_SIZE])
+static enum status row_drop(struct store_txn *txn, uint32_t generation, uint64_t seq,
+                            unsigned tiers, const uint8_t id[ID_SIZE], struct row_index *index)
+{
+    const enum status status = row_reduce(txn, generation, seq, tiers, id, false);
+
+    index->tiers &= ~tiers;
+    return status == OK ? index_put(txn, generation, id, index, INDEX_EXISTING) : status;
+}
+
+enum status row_drop_if_indexed(struct store_txn *txn, uint32_t generation, uint64_t seq,
+                                unsigned tiers, const uint8_t id[ID_SIZE], bool *out_indexed)
 {
     struct row_index index;
-    enum status status = index_get(txn, generation, id, &index);
+    bool is_sound = false;
+    const enum status status = index_examine(txn, generation, id, &index, &is_sound);
 
     if (status != OK)
         return status;
-    if (tiers & ~index_tiers_at(&index, seq))
-        return STORE_DAMAGED;
-    if ((status = row_reduce(txn, generation, seq, tiers, id, false)) != OK)
-        return status;
-    index.tiers &= ~tiers;
-    return index_put(txn, generation, id, &index, INDEX_EXISTING);
+    *out_indexed = is_sound && (tiers & ~index_tiers_at(&index, seq)) == 0;
+    return *out_indexed ? row_drop(txn, generation, seq, tiers, id, &index) : OK;
 }
 
 enum status store_drop_row(struct store_txn *txn, uint32_t generation, unsigned tiers,
                            const uint8_t id[ID_SIZE])
 {
-    struct row_index index;
+    struct row_index index = { 0 };
     enum status status = index_get(txn, generation, id, &index);
 
     tiers &= index.tiers;
@@ -268,7 +268,7 @@ enum status store_drop_row(struct store_txn *txn, uint32_t generation, unsigned 
         if (tiers & (1u << tier)) {
             const unsigned here = index_tiers_at(&index, index.seq[tier]) & tiers;
 
-            status = row_drop(txn, generation, index.seq[tier], here, id);
+            status = row_drop(txn, generation, index.seq[tier], here, id, &index);
             tiers &= ~here;
         }
     return status;

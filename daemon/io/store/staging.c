@@ -31,7 +31,7 @@ static struct slice staging_key(uint8_t buffer[STAGING_KEY_SIZE], const char *or
     return slice_of(buffer, STAGING_KEY_SIZE);
 }
 
-static enum status staging_decode(struct slice key, struct slice value,
+static enum status staging_decode(struct store_txn *txn, struct slice key, struct slice value,
                                   struct store_staging *out)
 {
     struct unpacker place = unpacker_of(key);
@@ -39,7 +39,7 @@ static enum status staging_decode(struct slice key, struct slice value,
 
     memset(out, 0, sizeof *out);
     if (!unpack_origin(&place, out->origin))
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     out->tiers = unpack_u8(&place);
     out->generation = unpack_u32(&unpacker);
     unpack_bytes(&unpacker, out->peer, KEY_SIZE);
@@ -50,16 +50,16 @@ static enum status staging_decode(struct slice key, struct slice value,
     out->rows = unpack_u64(&unpacker);
     out->copied_to = unpack_u64(&unpacker);
     unpack_signed_head(&unpacker, &out->head);
-    return unpacked_all(&place) && unpacked_all(&unpacker) ? OK : STORE_DAMAGED;
+    return unpacked_all(&place) && unpacked_all(&unpacker) ? OK : store_damaged(txn);
 }
 
-static enum status staging_result(enum status status, struct slice key, struct slice value,
-                                  struct store_staging *out)
+static enum status staging_result(struct store_txn *txn, enum status status, struct slice key,
+                                  struct slice value, struct store_staging *out)
 {
     struct store_staging staging;
 
     if (status == OK)
-        status = staging_decode(key, value, &staging);
+        status = staging_decode(txn, key, value, &staging);
     if (status == OK)
         *out = staging;
     return status;
@@ -73,7 +73,7 @@ enum status store_get_staging(struct store_txn *txn, const char *origin, unsigne
     struct slice value;
     const enum status status = table_get(txn, TABLE_STAGING, key, &value);
 
-    return staging_result(status, key, value, out);
+    return staging_result(txn, status, key, value, out);
 }
 
 enum status store_put_staging(struct store_txn *txn, const struct store_staging *staging)
@@ -112,5 +112,5 @@ enum status store_next_staging(struct store_txn *txn, const char *after_origin,
 
     staging_key(buffer, after_origin, after_tiers + 1);
     status = table_seek(txn, TABLE_STAGING, slice_of(buffer, sizeof buffer), &key, &value);
-    return staging_result(status, key, value, out);
+    return staging_result(txn, status, key, value, out);
 }

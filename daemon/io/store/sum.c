@@ -38,7 +38,7 @@ enum status store_get_sum(struct store_txn *txn, uint32_t generation, enum tier 
     if (status != OK)
         return status;
     if (value.size != DIGEST_SUM_STORED_SIZE)
-        return STORE_DAMAGED;
+        return store_damaged_in(txn, generation);
     digest_sum_load(value.data, out);
     return OK;
 }

@@ -37,6 +37,33 @@ static enum status result(struct store_txn *txn, int code)
     return txn->store->writer.status;
 }
 
+[[gnu::cold]] static enum status record_failure(struct store_txn *txn, enum status status,
+                                                uint32_t generation)
+{
+    if (txn->watcher != NULL && !txn->watcher(txn->watcher_context, status, generation))
+        return status;
+    if (txn->failure == OK)
+        txn->failure = status;
+    return status;
+}
+
+enum status store_damaged(struct store_txn *txn)
+{
+    return record_failure(txn, STORE_DAMAGED, 0);
+}
+
+enum status store_damaged_in(struct store_txn *txn, uint32_t generation)
+{
+    return record_failure(txn, STORE_DAMAGED, generation);
+}
+
+static enum status read_result(struct store_txn *txn, int code)
+{
+    if (code == 0)
+        return OK;
+    return code == MDB_NOTFOUND ? NOT_FOUND : record_failure(txn, result(txn, code), 0);
+}
+
 static MDB_val val_of(struct slice slice)
 {
     return (MDB_val){ slice.size, (void *)(uintptr_t)slice.data };
@@ -76,7 +103,7 @@ enum status table_get(struct store_txn *txn, enum table table, struct slice key,
         code = mdb_get(txn->handle, txn->store->tables[table], &k, &v);
     }
     if (code != 0)
-        return result(txn, code);
+        return read_result(txn, code);
     *out_value = slice_of_val(&v);
     return OK;
 }
@@ -182,7 +209,7 @@ enum status table_append(struct store_txn *txn, enum table table, struct slice k
     if (code == 0)
         code = put_noted(txn, table, *cursor, key, parts, &v, MDB_APPEND | MDB_RESERVE);
     if (code == MDB_KEYEXIST)
-        return STORE_DAMAGED;
+        return store_damaged(txn);
     if (code == 0) {
         struct packer packer = { v.mv_data };
 
@@ -230,7 +257,7 @@ enum status table_count(struct store_txn *txn, enum table table, uint64_t *out_c
 
     if (code == 0)
         *out_count = stat.ms_entries;
-    return result(txn, code);
+    return read_result(txn, code);
 }
 
 enum status table_scan_open(struct store_txn *txn, enum table table, struct slice from,
@@ -242,10 +269,9 @@ enum status table_scan_open(struct store_txn *txn, enum table table, struct slic
     ASSERT(txn->handle != NULL);
     code = mdb_cursor_open(txn->handle, txn->store->tables[table], &cursor);
     if (code == 0)
-        *out_scan = (struct table_scan){
-            .cursor = cursor, .from = from, .table = table, .deferred = txn->deferred
-        };
-    return result(txn, code);
+        *out_scan =
+            (struct table_scan){ .cursor = cursor, .from = from, .table = table, .txn = txn };
+    return read_result(txn, code);
 }
 
 static enum status scan_to(struct table_scan *scan, MDB_cursor_op op, struct slice *out_key,
@@ -258,10 +284,10 @@ static enum status scan_to(struct table_scan *scan, MDB_cursor_op op, struct sli
         const int code = mdb_cursor_get(scan->cursor, &k, &v, op);
 
         if (code != 0)
-            return status_of_lmdb(code);
+            return read_result(scan->txn, code);
         *out_key = slice_of_val(&k);
         *out_value = slice_of_val(&v);
-        if (deferred_get(scan->deferred, scan->table, *out_key, out_value) != NOT_FOUND)
+        if (deferred_get(scan->txn->deferred, scan->table, *out_key, out_value) != NOT_FOUND)
             return OK;
         /* Thousands of deferred deletions may follow the keys that the caller wants. */
         if (scan->prefix.size != 0 && !slice_begins(*out_key, scan->prefix))
@@ -294,16 +320,18 @@ static enum status next_merged(struct table_scan *scan, struct slice *out_key,
     scan->ahead.is_read = true;
     if (scan->ahead.status != OK && scan->ahead.status != NOT_FOUND)
         return scan->ahead.status;
-    while ((status = deferred_next_new(scan->deferred, scan->from, after, &key)) == OK &&
+    while ((status = deferred_next_new(scan->txn->deferred, scan->from, after, &key)) == OK &&
            (scan->ahead.status != OK || slice_compare(key, scan->ahead.key) < 0)) {
         scan->from = key;
         after = true;
-        if (deferred_get(scan->deferred, scan->table, key, out_value) == OK) {
+        if (deferred_get(scan->txn->deferred, scan->table, key, out_value) == OK) {
             *out_key = key;
             return OK;
         }
     }
-    if (status == NO_MEMORY || (status = scan->ahead.status) != OK)
+    if (status == NO_MEMORY)
+        return record_failure(scan->txn, status, 0);
+    if ((status = scan->ahead.status) != OK)
         return status;
     scan->ahead.is_read = false;
     *out_key = scan->from = scan->ahead.key;
@@ -314,7 +342,7 @@ static enum status next_merged(struct table_scan *scan, struct slice *out_key,
 enum status table_scan_next(struct table_scan *scan, struct slice *out_key,
                             struct slice *out_value)
 {
-    return scan->table == TABLE_BY_ID && scan->deferred != NULL
+    return scan->table == TABLE_BY_ID && scan->txn->deferred != NULL
                ? next_merged(scan, out_key, out_value)
                : next_stored(scan, out_key, out_value);
 }
@@ -324,9 +352,11 @@ enum status table_scan_previous(struct table_scan *scan, struct slice *out_key,
 {
     ASSERT(scan->table != TABLE_BY_ID);
     if (!scan->started) {
+        const enum status status = scan_to(scan, MDB_SET_RANGE, out_key, out_value);
+
         scan->started = true;
-        if (scan_to(scan, MDB_SET_RANGE, out_key, out_value) == NOT_FOUND)
-            return scan_to(scan, MDB_LAST, out_key, out_value);
+        if (status != OK)
+            return status == NOT_FOUND ? scan_to(scan, MDB_LAST, out_key, out_value) : status;
     }
     return scan_to(scan, MDB_PREV, out_key, out_value);
 }

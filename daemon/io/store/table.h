@@ -47,7 +47,7 @@ struct table_scan {
     /* If not empty, the scan may end at a key without this prefix. */
     struct slice prefix;
     enum table table;
-    struct deferred *deferred;
+    struct store_txn *txn;
     /* In by_id: LMDB's next entry, while deferred insertions are returned before it. */
     struct {
         bool is_read;

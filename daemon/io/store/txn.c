@@ -69,7 +69,7 @@ enum status store_begin_snapshot(struct store *store, struct store_txn *out_txn)
     if (code != 0)
         return status_of_lmdb(code);
     store->snapshots++;
-    *out_txn = (struct store_txn){ store, handle, false, deferred };
+    *out_txn = (struct store_txn){ .store = store, .handle = handle, .deferred = deferred };
     return OK;
 }
 
@@ -82,7 +82,9 @@ enum status store_begin_read(struct store *store, struct store_txn *out_txn)
     if ((status = acquire(store)) != OK)
         return status;
     store->writer.readers++;
-    *out_txn = (struct store_txn){ store, store->writer.handle, false, store->deferred.list };
+    *out_txn = (struct store_txn){ .store = store,
+                                   .handle = store->writer.handle,
+                                   .deferred = store->deferred.list };
     return OK;
 }
 
@@ -98,7 +100,10 @@ enum status store_begin_write(struct store *store, struct store_txn *out_txn)
         return status;
     store->writer.open = true;
     store->redo.body_size = 0;
-    *out_txn = (struct store_txn){ store, store->writer.handle, true, store->deferred.list };
+    *out_txn = (struct store_txn){ .store = store,
+                                   .handle = store->writer.handle,
+                                   .writing = true,
+                                   .deferred = store->deferred.list };
     return OK;
 }
 
@@ -145,7 +150,7 @@ static enum status log_turn(struct store_txn *txn, uint32_t log_size, bool is_co
     enum status status;
 
     ASSERT(txn->handle != NULL && txn->writing);
-    status = store->writer.status;
+    status = store->writer.status != OK ? store->writer.status : txn->failure;
     if (status == OK)
         status = history_end_range(txn);
     if (status == OK && fault_at("store.commit.before"))
@@ -205,6 +210,9 @@ void store_abort(struct store_txn *txn)
         end_turn(txn);
     } else if (is_own_thread(store) && txn->handle == store->writer.handle) {
         store->writer.readers--;
+        /* LMDB refuses every call after a bad page. The log has all that this handle holds. */
+        if (txn->failure != OK && store->writer.readers == 0 && !store->writer.open)
+            mdb_txn_abort(release(store));
     } else {
         mdb_txn_abort(txn->handle);
         deferred_release(&txn->deferred);
