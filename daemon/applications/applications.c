@@ -71,7 +71,7 @@ enum status applications_announce(struct node *node)
         status = member_class_publish(node, &classes);
         node->turn->more |= status == OK;
     }
-    return status == STORE_DAMAGED || status == TOO_LARGE ? OK : status;
+    return status == TOO_LARGE ? OK : status;
 }
 
 static enum status follow_hq(struct node *node)
@@ -84,7 +84,7 @@ static enum status follow_hq(struct node *node)
     if (state->hq_seq == hq_seq)
         return OK;
     if ((status = classes_get(node, &classes)) != OK)
-        return status == STORE_DAMAGED ? OK : status;
+        return status;
     state->in_use = classes.applications;
     if (state->in_use && state->roster != roster_hash(node)) {
         applications_forget(node);

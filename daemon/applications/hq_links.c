@@ -108,9 +108,7 @@ static enum status read_tier(struct node *node, uint32_t feed, enum tier tier,
         if (scan.row.tiers & 1u << tier)
             scan.status = read_row(node, feed, tier, &scan.row, visit);
     *rows_left = scan.rows_left;
-    status = member_scan_result(&scan);
-    /* A damaged row must not fail the turn, because the event loop has to repair it. */
-    if (status != OK && status != STORE_DAMAGED)
+    if ((status = member_scan_result(&scan)) != OK)
         return status;
     read->seq = end;
     return OK;

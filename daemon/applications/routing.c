@@ -285,7 +285,7 @@ static enum status answer(struct node *node, uint32_t feed, size_t *rows_left)
             turn_send(node, request->link, mp_writer_bytes(writer));
     }
     mp_writer_done(&reply.entries);
-    return status == STORE_DAMAGED ? OK : status; /* the chapter asks again */
+    return status;
 }
 
 enum status routing_serve(struct node *node)

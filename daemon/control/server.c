@@ -441,12 +441,6 @@ static bool must_queue(struct request *request)
     return true;
 }
 
-static bool days_wait_for_repair(const struct node *node)
-{
-    return damage_holds(node, "days_turn") || damage_holds(node, "lapse_turn") ||
-           damage_holds(node, DAMAGE_JOBS);
-}
-
 /* R23.6, R23.8: when a count date begins, writes wait until the members have been counted.
  * They also wait for the day's lapses, unless the request is to make those. */
 static enum status await_count(struct request *request)
@@ -460,7 +454,7 @@ static enum status await_count(struct request *request)
     if (!day_start_holds(node) &&
         (strcmp(request->command->name, "members.lapse") == 0 || !lapse_holds(node)))
         return OK;
-    if (turn_now(node) >= request->arrived_ms + OPENING_WAIT_MS && days_wait_for_repair(node)) {
+    if (turn_now(node) >= request->arrived_ms + OPENING_WAIT_MS && damage_holds_count(node)) {
         say_why(request, STORE_DAMAGED);
         return STORE_DAMAGED;
     }

@@ -348,7 +348,7 @@ static enum status list_covered(struct node *node)
         else if (status == NOT_FOUND)
             status = OK;
     }
-    return status;
+    return status != OK ? status : txn.failure;
 }
 
 /* Store the confirmations, except those that events during the compaction have made untrue. */
@@ -437,11 +437,15 @@ static void end_compaction(struct node *node, enum status status)
         pending_work->compact_at_ms = now + COMPACT_FAILED_MS;
         pending_work->compact_waits = false;
     }
-    log_event(
-        LOG_ERROR,
-        "event=compaction_failed status=%s remedy=\"on the disk that holds %s, free as much "
-        "space as the database takes; the compaction will be retried automatically\"",
-        status_name(status), node->self->dir);
+    if (status == STORE_DAMAGED)
+        log_event(LOG_ERROR, "event=compaction_failed status=STORE_DAMAGED remedy=\"%s\"",
+                  full_remedy(FULL_DAMAGED));
+    else
+        log_event(LOG_ERROR,
+                  "event=compaction_failed status=%s remedy=\"on the disk that holds %s, free "
+                  "as much "
+                  "space as the database takes; the compaction will be retried automatically\"",
+                  status_name(status), node->self->dir);
 }
 
 enum status purge_turn(struct node *node)

@@ -30,8 +30,8 @@
     X(FULL_DELETED, "the database file db/data.mdb was deleted, moved or replaced",            \
       FULL_RESCUE_REMEDY)                                                                      \
     X(FULL_DAMAGED, "part of the store is damaged",                                            \
-      "run dmesg to check the disk, then stop the daemon and restore the newest backup from "  \
-      "before the damage (see \"Replace a damaged database\" in the recovery guide)")
+      "run dmesg to check the disk, then restore a backup from before the damage, as "         \
+      "/usr/share/doc/chapterd/daemon/doc/recovery.md explains")
 
 #define FULL_ENUM(cause, what, remedy) cause,
 enum full_cause { FULL_TABLE(FULL_ENUM) };

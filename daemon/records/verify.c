@@ -40,18 +40,15 @@ static unsigned still_there(const struct node_feed *feed, unsigned tiers,
 static void tell_replica(struct node *node, const struct recount_job *job, unsigned tiers,
                          bool clean)
 {
-    const char *origin = node->feeds->list[job->feed]->replica.feed.origin;
-
     if (tiers == 0)
         return;
     if (!clean)
-        log_event(LOG_ERROR,
-                  "event=copy_damaged feed=%s remedy=\"This node's copy of the chapter's data "
-                  "is damaged and will be fetched again. Check the disk that holds %s\"",
-                  origin, node->self->dir);
-    feeds_tell(
-        node, &(struct replica_input){
-                  .kind = INPUT_RECOUNTED, .feed = job->feed, .tiers = tiers, .clean = clean });
+        damage_note_copy(node, job->feed, tiers);
+    else
+        feeds_tell(node, &(struct replica_input){ .kind = INPUT_RECOUNTED,
+                                                  .feed = job->feed,
+                                                  .tiers = tiers,
+                                                  .clean = true });
 }
 
 static void tell_result(struct node *node, struct recount_job *job)
@@ -223,6 +220,8 @@ static void feed_done(struct node *node, struct verify_job *job, enum status sta
     job->job.stays = false;
     if (status != OK) {
         feed_unreadable(job, status);
+        if (status == STORE_DAMAGED)
+            repair(node, job, TIERS_BOTH);
         return;
     }
     if (verdict.held == 0)

@@ -240,8 +240,7 @@ void settings_turn(struct node *node)
     if ((status = merge(node, SLICE_NONE, &versions)) == OK && may_publish(node) &&
         (status = revocations_publish(node)) == OK)
         status = publish(node, &versions);
-    /* A full feed or a damaged value must not stop the node. */
-    if (status != TOO_LARGE && status != STORE_DAMAGED)
+    if (status != TOO_LARGE) /* a full feed must not stop the node */
         (void)turn_check(node, status);
 }
 

@@ -198,6 +198,15 @@ static void look_for_first(struct node *node, struct schedule *schedule)
             node->feeds->list[i]->replica.feed.tier[TIER_FEDERATION].seq;
 }
 
+void transfers_restart(struct node *node)
+{
+    struct schedule *schedule = &node->transfers->schedule;
+
+    node->pending_work->transfers_known = false;
+    schedule->news = true;
+    schedule->is_passing = false;
+}
+
 void transfers_turn(struct node *node)
 {
     struct schedule *schedule = &node->transfers->schedule;

@@ -13,6 +13,8 @@
 struct node;
 
 void transfers_turn(struct node *node);
+/* Look at all transfers again, because a dropped turn may have missed some. */
+void transfers_restart(struct node *node);
 int64_t transfers_next_ms(const struct node *node);
 
 #endif

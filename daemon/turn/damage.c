@@ -17,7 +17,7 @@
 
 /* --- pausing steps ------------------------------------------------------------------------ */
 
-static struct paused_step *find(struct damage *damage, const char *name)
+static struct paused_step *find(struct turn_damage *damage, const char *name)
 {
     for (size_t i = 0; i < damage->paused_count; i++)
         if (strcmp(damage->paused[i].name, name) == 0)
@@ -27,7 +27,7 @@ static struct paused_step *find(struct damage *damage, const char *name)
 
 bool damage_begin_step(struct node *node, const char *name)
 {
-    struct damage *damage = &node->turn->damage;
+    struct turn_damage *damage = &node->turn->damage;
     const struct paused_step *paused = find(damage, name);
 
     damage->step = name;
@@ -36,7 +36,7 @@ bool damage_begin_step(struct node *node, const char *name)
 
 bool damage_holds(const struct node *node, const char *name)
 {
-    const struct damage *damage = &node->turn->damage;
+    const struct turn_damage *damage = &node->turn->damage;
 
     for (size_t i = 0; i < damage->paused_count; i++)
         if ((name == NULL || strcmp(damage->paused[i].name, name) == 0) &&
@@ -45,9 +45,15 @@ bool damage_holds(const struct node *node, const char *name)
     return false;
 }
 
+bool damage_holds_count(const struct node *node)
+{
+    return damage_holds(node, "days_turn") || damage_holds(node, "lapse_turn") ||
+           damage_holds(node, DAMAGE_JOBS);
+}
+
 static void pause_step(struct node *node, const char *name)
 {
-    struct damage *damage = &node->turn->damage;
+    struct turn_damage *damage = &node->turn->damage;
     struct paused_step *paused = find(damage, name);
 
     if (paused == NULL) {
@@ -116,7 +122,7 @@ static void note_local(struct node *node)
 
 void damage_settle(struct node *node)
 {
-    struct damage *damage = &node->turn->damage;
+    struct turn_damage *damage = &node->turn->damage;
 
     if (damage->status == STORE_DAMAGED &&
         (damage->generation == 0 || !note_generation(node, damage->generation)))

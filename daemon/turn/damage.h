@@ -24,7 +24,7 @@ struct paused_step {
     int64_t until_ms;
 };
 
-struct damage {
+struct turn_damage {
     const char *step; /* the one that is running; NULL between steps */
     bool is_taken;    /* the running code handles failed reads itself */
     unsigned failed_reads;
@@ -47,6 +47,8 @@ bool damage_begin_step(struct node *node, const char *name);
 void damage_settle(struct node *node);
 /* Check whether the step has failed lately.  NULL stands for any step. */
 bool damage_holds(const struct node *node, const char *name);
+/* Check whether a step has failed that a count date needs. */
+bool damage_holds_count(const struct node *node);
 /* R13.11: stop serving these tiers of another node's feed, and fetch them again. */
 void damage_note_copy(struct node *node, uint32_t feed, unsigned tiers);
 /* Return the code of a chapter whose copy is damaged, or NULL. */

@@ -11,7 +11,7 @@
 
 /* --- the turn's transaction ------------------------------------------------------------- */
 
-static void note_read(struct damage *damage, enum status status, uint32_t generation)
+static void note_read(struct turn_damage *damage, enum status status, uint32_t generation)
 {
     damage->failed_reads++;
     if (damage->status != OK)

@@ -67,7 +67,7 @@ struct turn {
     size_t deferred_count;
     int64_t burst_until_ms;
     int64_t merge_retry_ms;
-    struct damage damage;
+    struct turn_damage damage;
     struct counters counters;
 };
 

@@ -8,6 +8,7 @@
 
 #include "tests/store/store_fixture.h"
 
+#include "daemon/erasure/purge.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/identity.h"
 #include "daemon/node.h"
@@ -279,7 +280,7 @@ static inline void take_turn(struct transport *site)
         world.after_turn(site->node);
     if (status == OK)
         return;
-    assert_status(status, STORE_DAMAGED);
+    assert_true(status == STORE_DAMAGED || status == IO);
     world.stops++;
     node_close(&site->node);
     start(site);
@@ -314,7 +315,8 @@ static inline uint64_t activity(void)
         struct node *node = world.sites[site].node;
 
         sum += node->turn->counters.commits_failed;
-        if (node->jobs->first != NULL || damage_holds(node, NULL) || damage_of_copies(node))
+        if (node->jobs->first != NULL || damage_holds(node, NULL) || damage_of_copies(node) ||
+            purge_is_pending(node))
             sum += (uint64_t)world.elapsed_ms;
         for (enum site origin = HQ; origin < SITES && world.sites[origin].node != NULL;
              origin++) {

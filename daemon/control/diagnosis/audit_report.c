@@ -8,6 +8,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/trust/roster.h"
+#include "daemon/turn/damage.h"
 #include "daemon/turn/feeds.h"
 #include "proto/base/text_add.h"
 #include "proto/base/words.h"
@@ -207,5 +208,7 @@ bool audit_report_is_fresh(struct request *request)
 {
     if (request->asked == 0)
         request->asked = audit_ask(request->node);
-    return request->node->audit->passes >= request->asked;
+    /* An audit that has met damage may be paused for long. */
+    return request->node->audit->passes >= request->asked ||
+           (request->node->audit->failed && damage_holds(request->node, "audit_turn"));
 }

@@ -243,9 +243,13 @@ enum status control_verify(struct request *request, struct mp_writer *writer)
         return AGAIN;
     if (ARGUMENT(request, deep)->flag && !audit_report_is_fresh(request))
         return AGAIN;
-    if (request->verified == NULL ||
-        (ARGUMENT(request, deep)->flag && request->node->audit->failed))
+    if (request->verified == NULL)
         return request_error(request, NO_MEMORY, "try again", "%s", status_text(NO_MEMORY));
+    /* If the audit has failed, only a difference is a result. */
+    if (ARGUMENT(request, deep)->flag && request->node->audit->failed &&
+        request->verified->difference_count == 0)
+        return request_store_error(
+            request, damage_holds(request->node, "audit_turn") ? STORE_DAMAGED : NO_MEMORY);
     if (against->given && (status = hear_other(request)) != OK)
         return status;
     return write_result(request, writer);

@@ -26,7 +26,10 @@ enum status control_keys_backup(struct request *request, struct mp_writer *write
                              "the recipient is not an X25519 public key of the age format");
     if ((status = request_read(request, &txn)) != OK)
         return status;
-    if ((status = backup_key_read(txn, before)) != OK && status != STORE_DAMAGED)
+    turn_begin_taking(node); /* a damaged key may be replaced */
+    status = backup_key_read(txn, before);
+    turn_end_taking(node);
+    if (status != OK && status != STORE_DAMAGED)
         return request_store_error(request, status);
     if (before[0] != '\0' && !slice_is_text(recipient, before) &&
         !ARGUMENT(request, confirm)->flag)
