@@ -33,6 +33,7 @@ static unsigned long runs = 3, seed = 1;
 static struct {
     bool on_each_path; /* fail the first read of each chain of callers */
     uint64_t nth;      /* or only this read; 0: none */
+    bool is_paused;
     uint64_t reads, failed;
     unsigned turn; /* of the last failure */
     uint64_t paths[PATHS_MAX];
@@ -59,7 +60,7 @@ static bool is_new_path(void)
 /* At most one read fails in a turn, so that no second failure hides an ignored one. */
 static bool fails(void)
 {
-    if (world.running == NULL)
+    if (world.running == NULL || faults.is_paused)
         return false;
     if (++faults.reads != faults.nth &&
         (!faults.on_each_path || faults.turn == world.turns + world.stops || !is_new_path()))
@@ -171,9 +172,8 @@ static struct slice step(enum site site, const char *command, const char *argume
         same++;
     if (got[same] != expected[same]) {
         same -= MIN(same, CONTEXT);
-        print_error(
-            "%s differs after read %llu has failed:\n%.200s\nand without faults:\n%.200s\n",
-            command, (unsigned long long)faults.nth, got + same, expected + same);
+        fail_msg("%s differs after read %llu has failed:\n%.200s\nand without faults:\n%.200s",
+                 command, (unsigned long long)faults.nth, got + same, expected + same);
     }
     return result;
 }
@@ -200,6 +200,17 @@ static void begin_count_date(void)
     world.elapsed_ms = 10 * (int64_t)DAY_MS - CALM_MS / 2;
 }
 
+/* A lost confirmation is repeated within an hour. */
+static void await_erasure(void)
+{
+    for (int hours = 0; hours < 12; hours++) {
+        if (strstr(text_of(insist(LU, "members.erase", "{" ID(6) "}")), "done:#c3") != NULL)
+            return;
+        world.elapsed_ms += DAY_MS / 24;
+        settle();
+    }
+}
+
 static void ask_about_members(void)
 {
     for (enum site site = HQ; site < SITES; site++) {
@@ -207,7 +218,14 @@ static void ask_about_members(void)
         (void)step(site, "members.find", "{search:'a'}");
         (void)step(site, "counts", "{}");
         (void)step(site, "transfers.list", "{}");
+        /* A check rightly reports what it could not read. */
+        for (uint64_t failed = UINT64_MAX; failed != faults.failed;) {
+            failed = faults.failed;
+            (void)insist(site, "verify", "{deep:true}");
+        }
+        faults.is_paused = true;
         (void)step(site, "verify", "{deep:true}");
+        faults.is_paused = false;
         (void)insist(site, "status", "{}");
     }
 }
@@ -234,6 +252,7 @@ static void tell_story(void)
     (void)step(FR, "days.show", "{" DATE "}");
     (void)step(FR, "members.history", "{" ID(1) "}");
     (void)step(LU, "import.list", "{}");
+    await_erasure();
     assert_says(step(LU, "members.erase", "{" ID(6) "}"), "done:#c3");
     ask_about_members();
 }
@@ -432,7 +451,5 @@ int main(int argc, char **argv)
         runs = MAX(1, strtoul(argv[1], NULL, 10));
     if (argc > 2)
         seed = strtoul(argv[2], NULL, 10);
-    if (getenv("ONLY"))
-        cmocka_set_test_filter(getenv("ONLY"));
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }
