@@ -12,6 +12,7 @@ from days_test import equal, fill, refused
 from federation import MENDED, check, main, need_descriptors
 from homes_test import join
 from hq_restore_test import recover, restore
+from lapse_test import hold_lapses
 from size_test import REAL, chapter_codes
 from voters_test import PAID, UNPAID, add, settle
 
@@ -116,9 +117,9 @@ def test_a_healthy_federation_of_the_real_size():
 def test_each_fault_gives_one_row():
     with Dated(begins="2031-12-01 12:00") as f:
         hq = f.hq
-        codes = "dead gone slow twin name both bare wait late away fine".split()
+        codes = "dead gone slow twin name both bare wait away fine".split()
         f.join_all([], codes)
-        dead, gone, slow, twin, name, both, bare, wait, late, away, fine = map(f.nodes.get, codes)
+        dead, gone, slow, twin, name, both, bare, wait, away, fine = map(f.nodes.get, codes)
         declare(f)
         omar = sign_up(hq, "Omar", "dead", **PAID)
         dead.ctl("members", "edit", approve(dead, omar), "status=left")
@@ -131,12 +132,10 @@ def test_each_fault_gives_one_row():
         add(both, "Ann")
         add(fine, "Ann")
         bare.ctl("members", "edit", add(bare, "Undated"), "expires=")
-        wait.ctl("members", "year", "ends=06-30", "grace_days=none")
-        fill(wait, 7, **UNPAID)
         add(away, "Lea")
-        add(late, "Paid")
-        f.pass_to("2031-12-28")
-        fill(late, 6, expires="2031-10-31")  # entered late, so they wait even with a grace period
+        f.pass_to("2032-01-04")
+        hold_lapses(wait)
+        fill(wait, 7, expires="2031-10-31")
         linked(twin, sign_up(hq, "Ida Joly", "twin", email="ida@example.org", **PAID))
         eva = join(f, "Eva Paz", away, **PAID)
         hq.ctl("members", "edit", eva, "applies_to=away name")
@@ -146,23 +145,22 @@ def test_each_fault_gives_one_row():
         wanted = {"dead": ("no_home 1", 1, 1000), "gone": ("no_home 1", 1, 400),
                   "slow": ("no_home 1", 1, 1000), "twin": ("similar 1", 1, 1000),
                   "name": ("similar 1", 1, 1000), "fine": ("twice 1", 1, 1000),
-                  "wait": ("past_grace 7", 7, 7000), "late": ("past_grace 6", 6, 6000),
+                  "wait": ("past_grace 7", 7, 7000),
                   "away": ("silent", 2, 2000)}
         equal(table(count(f, DUES, ["away"])), wanted)
         equal(table(count(f, ELECTION, ["away"])), {**wanted, "bare": ("undated 1", 1, 1000)})
         equal(table(f.signed(DUES, ["away"], at=fine)),
-              {"wait": wanted["wait"], "late": wanted["late"], "away": ("silent", None, None)})
+              {"wait": wanted["wait"], "away": ("silent", None, None)})
 
         # The table describes the count, whatever is corrected later.
         hq.ctl("members", "edit", omar, "status=left")
         hq.kill()
         hq.start()
         equal(table(hq.json("days", "close", DUES, "--without", "away")), wanted)
-        equal([person for person in people(hq, DUES) if person[1] != "past_grace"],
+        equal(people(hq, DUES),
               [("dead", "no_home", "Omar", None), ("fine", "twice", "Ann", "both"),
                ("gone", "no_home", "Rita", None), ("name", "similar", "Eva Paz", None),
                ("slow", "no_home", "Paul", None), ("twin", "similar", "Ida Joly", None)])
-        equal(len(people(hq, DUES)), 6 + 13)
         says(hq, ["days", "show", DUES], "dead 1 10.00 no home: 1", f"days show {DUES} --names")
         says(hq, ["days", "show", DUES, "--names"], "dead no home Omar omar@example.org left")
         equal([row["name"] for row in
@@ -196,6 +194,8 @@ def test_a_fault_at_hq_gives_one_row():
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
         declare(f)
         hq.ctl("members", "year", "ends=06-30", "grace_days=none")
+        f.pass_to("2031-12-31 12:00")
+        hold_lapses(hq, "hq")
         for i in range(6):
             join(f, f"Member{i}", (de, fr)[i % 2], **UNPAID)
         add(hq, "Direct", **UNPAID)
@@ -250,6 +250,8 @@ def test_private_end_dates():
         for chapter in fr, lu:
             chapter.ctl("tiers", "set", "expires=chapter")
             add(chapter, chapter.code, **UNPAID)
+        count(f, DUES)
+        hold_lapses(fr)
         fill(fr, 6, expires="2031-10-31")
         settle(f)
         lu.stop()

@@ -119,7 +119,7 @@ def test_paid_up_members_at_a_chapter_that_was_offline():
         equal((by_class(day), day["voters"]["individuals"]),
               ({None: (12, 8), "student": (2, 0)}, 4))
         equal(roll(fr), set(paid))
-        has(hq.ctl("days", "show", DAY)[1], "expired: 8")
+        has(hq.ctl("days", "show", DAY)[1], "OF THESE EXPIRED none 12 8")
         equal("expired" in fr.ctl("roll", "export", DAY)[2], False)  # none is on the roll
         refused(hq, ["days", "close", DAY, "--without", "fr"], "has signed")
         hq.ctl("days", "close", DAY)

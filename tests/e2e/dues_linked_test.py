@@ -180,14 +180,14 @@ def test_expired_members_of_two_chapters():
         ann, at_de, _ = join_both(f, de, fr, "Ann Lee")
         hq.ctl("members", "year", "grace_days=30")
         de.ctl("members", "year", "fee=chapter")
-        fr.ctl("members", "year", "grace_days=none")
+        fr.ctl("members", "year", "grace_days=1")
         for node, member in (de, at_de), (hq, ann):
             node.ctl("members", "edit", member, "expires=" + EXPIRED)
-        # So many lapses wait, and fr counts them.  Cem belongs to de too, through HQ.
+        # These are in the grace period of fr.  Cem belongs to de too, through HQ.
         for name in "Cem", "Dan", "Eva", "Fay", "Gus", "Hal":
             fr.add(name=name, email=name + "@example.org", expires=EXPIRED)
         approve(de, sign_up(hq, "Cem", "de"))
-        # Five do not wait, and a linked member who expires with them does not change that.
+        # These lapse before the count, and so does a linked member.
         for name in "Ida", "Jan", "Kai", "Lea", "Max", "Nia":
             fr.add(name=name, email=name + "@example.org", expires="2031-06-21")
         linked(fr, sign_up(hq, "Nia", "fr"), hq_link="home")

@@ -15,6 +15,7 @@ from days_test import equal, fill
 from dues_classes_test import count_without_hq
 from dues_linked_test import RATES, join_both
 from federation import Federation, check, wait_until
+from lapse_test import hold_lapses
 from page_server import page_of
 from web_actions_test import CLIPBOARD
 
@@ -176,6 +177,8 @@ def test_dues():
         f.nodes["lu"].stop()
         with browser_of(f.hq) as browser:
             declare_and_withdraw(f, browser)
+            f.pass_to("2031-06-30")
+            hold_lapses(fr)
             f.pass_to(JULY)
             f.signed(JULY, missing=["lu"])
             f.hq.ctl("days", "declare", NEXT_YEAR, "--currency", "EUR", "--rate", "individual=6")
