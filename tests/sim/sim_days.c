@@ -174,7 +174,7 @@ static void choose_grace(void)
 {
     struct mp_writer writer;
 
-    if (sim_days_grace() != YEAR_NO_GRACE)
+    if (sim_days_grace() >= 0)
         return;
     sim_begin_request(&writer, "members.year_set", 1);
     mp_write_text(&writer, "fields");
