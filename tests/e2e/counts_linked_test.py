@@ -174,7 +174,7 @@ def test_tallies_follow_the_lapses_at_hq():
             day = f.signed(date)
             equal([(row["memberships"], row["lapses_waiting"]) for row in day["chapters"]],
                   [(count, 0)] * 3)
-            equal(day["review"], [])
+            equal([row["reasons"] for row in day["review"]], [] if date == DATE else [["shrank"]])
         all_is_well(f)
         hq.ctl("members", "renew", bob)
         linked(lu, bob, status="active")

@@ -365,6 +365,7 @@ WORDS = [
     (r"(was imported on |backup \S+ of )20\d\d-\d\d-\d\d\b", r"\1TODAY"),
     (r"(at-risk +|at-risk since |no +|\"since\":\")20\d\d-\d\d-\d\d\b", r"\1TODAY"),
     (r"(?m)^([^,]*,(?:[^,]*,){9},(?:[^,]*,){4}Individual,)20\d\d-\d\d-\d\d\b", r"\1TODAY"),
+    (r"(\"last_change\":\"|or a list: |treasurer +)20\d\d-\d\d-\d\d\b", r"\1TODAY"),
     (r"(erased today \(|\"applied\":\")20\d\d-\d\d-\d\d\b", r"\1TODAY"),
     (r"\b[0-9a-f]{64}\b", "DIGEST"),
     (r"\bage1\w{58}|AGE-SECRET-KEY-1\w{58}", "AGE-KEY"),
