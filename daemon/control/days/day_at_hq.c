@@ -256,7 +256,8 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
         return request_refuse(request, REFUSAL("busy"), REFUSED, "try again in a second",
                               "HQ's signing key is being replaced");
     if ((status = day_read_without(request, &held)) != OK ||
-        (status = check_without(request, &held.day)) != OK)
+        (status = check_without(request, &held.day)) != OK ||
+        (status = damaged_rolls_check_lists(request, &held.day)) != OK)
         return status;
     request->due_ms = request->arrived_ms + AUDIT_WAIT_MS;
     if (!audit_report_is_fresh(request) && turn_now(node) < request->due_ms)
