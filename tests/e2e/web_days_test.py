@@ -237,7 +237,7 @@ def check_linked_members(f, fr, browser):
     browser.sees("dialog", "Members: 11\nTotal dues: €110.00")
     finish_dialog(browser, "Close permanently")
     browser.sees(".day-summary", "11")
-    browser.sees(".counts tfoot", "Total\t\t11\t6\t11")
+    browser.sees(".counts tfoot", "Total\t\t11\t6\t10")
     browser.fits("day-linked")
     browser.press("All statements")
     browser.sees(".statement .day-notes", "1 member is not billed here")

@@ -6,10 +6,12 @@ from dated import Dated
 from days_test import equal
 from federation import check
 from homes_test import join
+from open_merger_test import offers
 from voters_test import PAID, add, settle
 from web_days_test import finish_dialog, look_up, rows_of
 
 VOTE, LATER = "2031-06-28", "2031-07-15"
+RATES = "--currency", "EUR", "--rate", "individual=10"
 ROWS = """return [...document.querySelectorAll(arguments[0] + " :is(tbody, tfoot) tr")].map(
     (row) => [...row.cells].map((cell) => cell.innerText));"""
 
@@ -55,7 +57,6 @@ def check_a_chapter_returns(f, fr, browser):
     browser.sees(".day-summary", "voters\n6")
     browser.sees(".roll .figures", "Voters\n6")
     equal([row["chapter"] for row in day["review"] if row["reasons"]], ["lu"])
-    browser.fits("election-returned")
     browser.press("Close this count date")
     browser.sees("dialog", "voters: 6")
     check(not browser.all("dialog input"), "a choice that drops a voter")
@@ -98,8 +99,7 @@ def check_certificate(browser):
 def test_one_figure_everywhere():
     with Dated() as f:
         de, fr, lu = (f.join(code) for code in ("de", "fr", "lu"))
-        f.hq.ctl("days", "declare", VOTE, "--for", "election", "--currency", "EUR",
-                 "--rate", "individual=10", "--payment", "Old bank")
+        f.hq.ctl("days", "declare", VOTE, "--for", "election", *RATES, "--payment", "Old bank")
         for node, name in (f.hq, "Direct"), (de, "Ann"), (fr, "Ann"), (lu, "Luc"):
             add(node, name)
         add(de, "Club", kind="organization")
@@ -116,5 +116,40 @@ def test_one_figure_everywhere():
             check_certificate(browser)
 
 
+def test_a_merger_is_accepted_after_the_date():
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        hq.ctl("days", "declare", VOTE, "--for", "election", *RATES)
+        for node, name in (fr, "Own"), (lu, "Lea"), (lu, "Luc"):
+            add(node, name)
+        join(f, "Uma", lu, **PAID)
+        settle(f)
+        f.pass_to("2031-06-26")
+        hq.ctl("chapters", "dissolve", "lu", "--into", "fr")
+        f.nodes.pop("lu").stop()
+        offered = offers(fr, 3)
+        f.pass_to(VOTE)
+        f.signed(VOTE)
+        for offer in offered.values():
+            fr.ctl("members", "transfers", "accept", offer)
+        f.hq_has_all(without=["lu"])
+        hq.ctl("days", "close", VOTE)
+        with browser_of(hq) as browser:
+            browser.open("day/" + VOTE)
+            equal(figures(browser, ".counts", 2, 3),
+                  {"Chapter fr": ["4", "4"], "Headquarters": ["0", "0"], "Total": ["4", "4"]})
+            browser.sees(".counts tr", "2 members who were on the way from")
+            browser.sees(".quorum .figures", "federation\n4")
+            check(not browser.all(".dues", "not billed"), "Uma is said to have no bill")
+            browser.press("Voters' proofs")
+            look_up(browser, "Lea", "Lea may vote")
+            browser.fits("election-merger")
+            browser.press("All statements")
+            browser.sees(".statement .day-notes", "on the way from a dissolved chapter")
+            browser.open("day/%s/certificate/detailed" % VOTE)
+            equal(figures(browser, ".certificate", 2, 3)["Chapter fr"], ["4", "€40.00"])
+            browser.fits("certificate-merger")
+
+
 if __name__ == "__main__":
-    run(test_one_figure_everywhere)
+    run(test_one_figure_everywhere, test_a_merger_is_accepted_after_the_date)

@@ -5,9 +5,9 @@
  * Only the chapters' names, the homes and the warnings come from elsewhere, and the page says so. */
 import { moneyOf } from "./amounts.js";
 import { drawClasses, hasClasses } from "./day_classes.js";
-import { drawNotes, note, noteChapters, noteClosedTwice, notesOfExpired, notesOfSigning,
+import { drawNotes, note, noteChapters, noteClosedTwice, notesOfExpired, notesOfMergers, notesOfSigning,
          notesOfVoters } from "./day_notes.js";
-import { byHome, countColumns, describeRates, longDate } from "./day_terms.js";
+import { byHome, countColumns, describeRates, longDate, rowsByHome } from "./day_terms.js";
 import { button, el, fill, replace } from "./dom.js";
 import { _, date, n_, number } from "./language.js";
 import { backLink, heading, save } from "./pieces.js";
@@ -18,21 +18,21 @@ import { table } from "./table.js";
 const inGroups = (hex) => el("span", { class: "fingerprint" }, hex.match(/.{4}/g).join(" "));
 
 /* Give the certificate's rows the figures of the date's page, which has each person once. */
-function withHomes({ rows, date: when }, day) {
-    const figuresOf = ({ members, members_by_kind }) => byHome({ members, members_by_kind });
+function withHomes({ rows }, day) {
+    const amountOf = (code) => rows.find(({ chapter }) => chapter === code)?.amount;
 
-    return { ...figuresOf(day), date: when,
-             rows: rows.map((row) => ({ ...row, ...figuresOf(day.chapters.find(({ chapter }) => chapter === row.chapter)) })) };
+    return { ...byHome(day), rows: rowsByHome(day).map((row) => ({ ...row, amount: amountOf(row.chapter) })) };
 }
 
 function drawChapters(total, nameOf, money) {
-    const signer = ({ chapter, counted_by: by }) => chapter &&
-        (by === "hq" || chapter === "hq" ? _("Headquarters") : _("The chapter"));
+    const signer = ({ chapter, counted_by: by, incoming = [] }) => chapter && [
+        by === "hq" || chapter === "hq" ? _("Headquarters") : _("The chapter"),
+        notesOfMergers(incoming, nameOf).map((text) => el("div", { class: "small" }, text))];
 
     return table(`${_("Certificate")} ${total.date}`, [
         [_("Chapter"), ({ chapter }) => chapter === undefined ? _("Total")
             : chapter === "hq" ? directMembers : [el("bdi", {}, nameOf(chapter)), ` (${chapter})`]],
-        [_("Signed by"), signer, "detail"], ...countColumns(total),
+        [_("Signed by"), signer], ...countColumns(total),
         money && [_("Dues"), ({ amount }) => Number.isInteger(amount) && money.format(amount), "figure"],
     ], [...total.rows].sort(hqLast), { total });
 }
@@ -44,7 +44,7 @@ async function drawCertificate(certificate, fileName, day, nameOf) {
         note(_("This figure counts a person who joined through headquarters once there and again at each chapter."
           + " The certificate that includes the classes and the dues counts each person once."));
     const shown = countsTwice ? certificate : withHomes(certificate, day);
-    const showsHomes = shown.rows.some((row, at) => row.memberships !== certificate.rows[at].memberships);
+    const showsHomes = !countsTwice && day.chapters.some((row) => row.members !== row.memberships);
     const warnings = drawNotes(countsTwice, noteClosedTwice(day), notesOfSigning(day, nameOf),
                                notesOfExpired(day, [], nameOf),
         day.members_expired > 0 && note(n_("{count} of these members is overdue.", "{count} of these members are overdue.",

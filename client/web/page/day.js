@@ -3,9 +3,9 @@
 import { sumOf } from "./chapters.js";
 import { drawClasses } from "./day_classes.js";
 import { closeDay, editDay, editPayment, withdrawDay } from "./day_dialogs.js";
-import { drawNotes, noteClosedTwice, notesOfRates, notesOfVoters } from "./day_notes.js";
+import { drawNotes, noteClosedTwice, notesOfMergers, notesOfRates, notesOfVoters } from "./day_notes.js";
 import { drawReview } from "./day_review.js";
-import { byHome, countColumns, describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
+import { byHome, countColumns, describeRates, isMonthly, markDay, purposeOf, rowsByHome, titleOfDays } from "./day_terms.js";
 import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { askDues, askDuesOf, drawAllDues, drawDuesCard } from "./dues.js";
@@ -51,8 +51,7 @@ function explainCount(day, row) {
 function drawCounts(day, nameOf) {
     const votersIn = (code) =>
         day.voter_list?.chapters.find((row) => row.chapter === code)?.voters_by_home.individuals;
-    const counted = day.chapters.filter((row) => row.counted_by)
-        .map((row) => ({ ...byHome(row), voters: votersIn(row.chapter) }));
+    const counted = rowsByHome(day).map((row) => ({ ...row, voters: votersIn(row.chapter) }));
     const total = { ...byHome(day), members_expired: sumOf(counted, "members_expired"),
                     voters: day.voter_list?.voters.individuals };
     const lacks = (row) => day.missing.includes(row.chapter);
@@ -65,7 +64,8 @@ function drawCounts(day, nameOf) {
     const drawState = (row) => {
         const why = row.chapter && explainCount(day, row);
 
-        return row.chapter && [markCount(row), why && el("div", { class: "small" }, why)];
+        return row.chapter && [markCount(row), [why, ...notesOfMergers(row.incoming ?? [], nameOf)].filter(Boolean)
+            .map((text) => el("div", { class: "small" }, text))];
     };
 
     return el("section", { class: "counts" }, el("h2", {}, _("Members by chapter")),

@@ -45,6 +45,18 @@ export const noteElsewhere = ({ billed_elsewhere: count }) => count > 0 && note(
        "{count} members are not billed here. A person who joined through headquarters is billed only to their home chapter.",
        count), { count: number(count) });
 
+/* rows have the members who were on their way to one chapter. */
+export const notesOfMergers = (rows, nameOf) => rows.filter(({ members }) => members > 0).map(({ chapter, members }) => note(
+    n_("Includes {count} member who was on the way from {name}, as counted by headquarters.",
+       "Includes {count} members who were on the way from {name}, as counted by headquarters.", members),
+    { count: number(members), name: nameOf(chapter) }));
+
+/* row has one chapter's dues. */
+export const noteIncoming = ({ incoming: count }) => count > 0 && note(
+    n_("The dues include {count} member who was on the way from a dissolved chapter, as counted by headquarters.",
+       "The dues include {count} members who were on the way from a dissolved chapter, as counted by headquarters.",
+       count), { count: number(count) });
+
 export const noteShare = ({ share, home_labels: labels }) => share !== labels && note(
     _("Members with this home chapter: {share} in the records of headquarters, {labels} in the chapter's own list."
       + " The dues follow headquarters."), { share: number(share), labels: number(labels) });

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_terms.js - Describe a count date's purpose, state and rates, for all pages about count dates. */
 import { moneyOf } from "./amounts.js";
+import { sumOf } from "./chapters.js";
 import { className } from "./classes.js";
 import { fillText } from "./dom.js";
 import { _, locale, n_, number } from "./language.js";
@@ -70,6 +71,18 @@ export async function describeRates({ currency, rates, paid_up: paidUp }) {
 /* Show each person at their home, in place of the memberships. */
 export const byHome = (row) => ({ ...row, individuals: 0, organizations: 0, affiliates: 0, ...row.members_by_kind,
                                   memberships: row.members });
+
+/* List a date's chapters by home.  The members of an open merger are in the receiver's row, as on its statement. */
+export function rowsByHome(day) {
+    const rows = day.chapters.filter((row) => row.counted_by).map(byHome);
+    const keys = [...types.map(({ key }) => key), "members", "memberships", "members_expired"];
+
+    return rows.filter(({ into }) => !rows.some((row) => row.chapter === into)).map((row) => {
+        const incoming = rows.filter(({ into }) => into === row.chapter);
+
+        return { ...row, incoming, ...Object.fromEntries(keys.map((key) => [key, sumOf([row, ...incoming], key)])) };
+    });
+}
 
 /* Make the columns for the numbers of members.  Types that nobody has are left out. */
 export function countColumns(total) {

@@ -2,7 +2,7 @@
 /* dues.js - Draw the dues of one chapter or of all chapters.  The daemon computes every amount. */
 import { moneyOf } from "./amounts.js";
 import { sumOf } from "./chapters.js";
-import { drawNotes, noteElsewhere, noteShare } from "./day_notes.js";
+import { drawNotes, noteElsewhere, noteIncoming, noteShare } from "./day_notes.js";
 import { rateNamed } from "./day_terms.js";
 import { el, fill, fillText } from "./dom.js";
 import { _, date, number } from "./language.js";
@@ -78,7 +78,7 @@ export function drawDuesCard(title, dues, notes = false) {
         el("div", { class: "apart" }, el("h2", {}, title), markDues(dues)),
         drawOwed(dues, row),
         dues.state === "final" && row.amount > 0 && el("p", {}, fill(_("Due on {date}"), { date: date(dues.due) })),
-        drawItems(dues, row), drawNotes(noteElsewhere(row), noteShare(row)),
+        drawItems(dues, row), drawNotes(noteIncoming(row), noteElsewhere(row), noteShare(row)),
         notes,
         el("p", { class: "screen-only" },
            el("a", { href: `#/day/${dues.date}/statements/${row.chapter}` }, _("View statement"))));
@@ -89,15 +89,15 @@ export function drawAllDues(day, dues) {
     const { money, rows, currency } = dues;
     const name = (text) => `${text} ${dues.date} (${states[dues.state]})`;
     const amount = amountColumn(money, currency);
-    const unbilled = day.chapters.find((row) => row.chapter === "hq")?.memberships;
+    const { memberships: atHq, members: direct } = day.chapters.find((row) => row.chapter === "hq") ?? {};
 
     return el("section", { class: "dues" },
         el("div", { class: "heading" }, el("h2", {}, _("Dues"), " ", markDues(dues)), rows.length > 0 &&
            el("a", { class: "button", href: `#/day/${dues.date}/statements` }, _("All statements"))),
         el("p", { class: "detail" },
-           unbilled > 0 && [day.linked > 0
+           atHq > 0 && [day.linked > 0 || direct < atHq
                ? _("A person who joined through headquarters is billed only to their home chapter.")
-               : fill(_("Direct members of headquarters ({count}) are not billed."), { count: number(unbilled) }), " "],
+               : fill(_("Direct members of headquarters ({count}) are not billed."), { count: number(atHq) }), " "],
            rows.some((row) => row.amount < 0) && _("A negative amount is owed by headquarters to the chapter.")),
         table(name(_("Dues")), [
             [_("Chapter"), (row) => row.chapter === undefined ? _("Total")

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* statements.js - Show the dues statement of one chapter, or of all, for printing on a page each. */
-import { drawNotes, noteClosedTwice, noteElsewhere, noteShare, notesOfExpired, notesOfRates,
+import { drawNotes, noteClosedTwice, noteElsewhere, noteIncoming, noteShare, notesOfExpired, notesOfRates,
          noteWithoutClasses } from "./day_notes.js";
 import { longDate } from "./day_terms.js";
 import { button, el, fill, replace } from "./dom.js";
@@ -38,7 +38,7 @@ function drawStatement(dues, row, nameOf, notes) {
             el("p", {}, fill(_("Please quote the reference {reference}."), { reference: row.reference }))),
         el("p", { class: "closing" }, explainState(dues)),
         drawNotes(noteClosedTwice(dues), notesOfExpired({ ...dues, lapses_unknown: own(dues.lapses_unknown) }, [row], nameOf),
-                  noteElsewhere(row), noteShare(row), noteWithoutClasses(own(dues.without_classes), nameOf),
+                  noteIncoming(row), noteElsewhere(row), noteShare(row), noteWithoutClasses(own(dues.without_classes), nameOf),
                   notes.map((note) => note.cloneNode(true))));
 }
 
