@@ -11,6 +11,7 @@ import uuid
 from dated import Dated
 from days_test import bytes_of, column, equal, fill, refused
 from federation import HEARD, MENDED, check, main, wait_until
+from lapse_test import hold_lapses
 
 VOTE, JULY = "2031-06-28", "2031-07-01"
 LARGE = 33000  # more rows than HQ reads for its own counts before it ends the turn
@@ -194,18 +195,22 @@ def test_changing_rates():
 def test_expired_members_are_reported():
     with Dated() as f:
         hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        hq.ctl("members", "year", "grace_days=30")
+        fr.ctl("members", "year", "grace_days=0")
         fill(fr, 20, expires="2031-06-30")
         fill(lu, 2, expires="2031-06-30")
         fill(lu, 1, expires=JULY)
         fill(lu, 1, expires="2031-06-30", status="lapsed")
         hq.ctl("days", "declare", JULY, "--for", "election", *rates("EUR", "10"))
+        f.pass_to("2031-06-30")
+        hold_lapses(fr)
         f.agree()
         lu.stop()
         f.pass_to(JULY)
         f.signed(JULY, missing=["lu"])
         notes = ["fr: the dues include 20 memberships that had expired",
                  "lu: the dues include 2 memberships that had expired"]
-        table = ["lu 3 30.00 count missing, expired: 2", "fr 20 200.00 expired: 20"]
+        table = ["lu 3 30.00 count missing", "fr 20 200.00 expired: 20"]
         has(hq.ctl("days", "close", JULY, "--without", "lu")[1], *table)
         f.agree()
         for node in (hq, fr):
