@@ -17,6 +17,7 @@
 #include "daemon/records/day_start.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
+#include "daemon/turn/damage.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/pending_work.h"
@@ -156,6 +157,7 @@ static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
         if (held.day.closed)
             status = collect_tally(node, "hq", code, date, work);
         else if (node->self->is_hq && *work < WORK_MAX &&
+                 !damage_in_copy(node, feeds_find(node, code)) &&
                  (status = stand_in_make(node, &held.day, i, work)) == OK)
             status = counted_lists_make(node, &held.day, i, work);
     }
@@ -185,6 +187,11 @@ static enum status collect_feed(struct node *node, uint32_t feed, uint64_t *work
     const char *origin = node->feeds->list[feed]->stored.origin;
     enum status status = OK;
 
+    /* The other chapters' counts must not wait for a repair, which schedules this again. */
+    if (node->self->is_hq && damage_in_copy(node, feed)) {
+        node->pending_work->tallies[feed] = false;
+        return OK;
+    }
     for (size_t i = node->calendar->count; i > 0 && status == OK; i--) {
         const struct calendar_day *day = &node->calendar->list[i - 1];
 

@@ -353,10 +353,9 @@ static enum status make(struct node *node, const struct day_terms *terms, uint32
         hqs.record.tally.seq == tally->seq;
     mp_writer_init_heap(&making.entries, UINT32_MAX);
     mp_writer_init_heap(&making.homes, UINT32_MAX);
-    /* A damaged row must not fail the turn, because the event loop has to repair it. */
     if ((status = stand_in_walk(&stand_in, &counting, add_present, &making)) != OK ||
         (status = add_former(node, feed, opening, &making)) != OK)
-        return status == STORE_DAMAGED ? OK : status;
+        return status;
     *work += making.entries.size / sizeof(struct counted_entry);
     if (making.has_homes && (status = put_list(node, name_of_own(tally->date, OWN_HOMES, name),
                                                &making.homes)) != OK)

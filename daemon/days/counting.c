@@ -190,7 +190,6 @@ enum status counting_past_grace(struct node *node, uint32_t feed, struct tally_r
     const struct counting counting = { .feed = feed, .date = record->tally.date };
 
     record->past_grace = 0;
-    /* After a damaged row, the breakdown is incomplete, and the tally goes without it. */
     record->has_past_grace = record->claimed.known &&
                              breakdown_sum(&record->claimed, HQ_LINK_NONE, NULL).expired != 0;
     return record->has_past_grace

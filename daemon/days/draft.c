@@ -247,17 +247,15 @@ static enum status add_roll(struct node *node, struct tally_record *record)
     return status == MISMATCH ? OK : status;
 }
 
-/* A tally can do without a breakdown if a row is damaged.  It cannot do without its shares,
- * because the chapters' labels may bill a person twice. */
 static enum status add_breakdown(struct node *node, const struct day_terms *terms,
                                  struct tally_record *record)
 {
     const enum status status =
         counting_by_class(node, node->feeds->own, terms, &record->claimed);
 
-    if (!node->self->is_hq || !calendar_of(node)->applications)
-        return status == STORE_DAMAGED ? OK : status;
-    return status == OK ? home_notes_open(node, terms, record) : status;
+    if (status != OK || !node->self->is_hq || !calendar_of(node)->applications)
+        return status;
+    return home_notes_open(node, terms, record);
 }
 
 enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64_t at_most_s,

@@ -63,7 +63,6 @@ const struct feed_survey *homes_survey(struct node *node, uint32_t feed)
         surveying.by_home = node->surveys->by_home;
         memset(surveying.by_home, 0, sizeof node->surveys->by_home);
     }
-    /* The totals must be available while a damaged row is being repaired. */
     if (counting_walk(node, &counting, survey_member, &surveying) != OK)
         now.date = 0;
     *kept = now;

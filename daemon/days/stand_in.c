@@ -176,10 +176,9 @@ enum status stand_in_make(struct node *node, const struct day *day, size_t index
         return status;
     if (feed == NO_PEER || node->signing->recovering)
         return OK;
-    /* A damaged row must not fail the turn, because the event loop has to repair it. */
     if ((status = stand_in_count(node, terms, feed, day->tallies[index].into, &entry.record)) !=
         OK)
-        return status == STORE_DAMAGED ? OK : status;
+        return status;
     for (int kind = 0; kind < KINDS; kind++)
         for (int state = 0; state < STATUSES; state++)
             *work += entry.record.figures.by_status[kind][state];

@@ -149,10 +149,8 @@ enum status standings_note(struct node *node, int32_t date)
     mp_writer_init_heap(&value, UINT32_MAX);
     while (member_scan_next(&scan))
         write_mark(&scan.row, terms, &marks);
-    /* A damaged row must not fail the turn, because the event loop has to repair it. */
     if (member_scan_result(&scan) != OK)
-        return member_scan_result(&scan) == STORE_DAMAGED ? standings_forget(node, date)
-                                                          : member_scan_result(&scan);
+        return member_scan_result(&scan);
     if (marks.status != OK)
         return marks.status;
     write_encoded(&value, (struct encoded){ 0, terms.year, mp_writer_bytes(&marks) });
@@ -226,7 +224,7 @@ enum status standings_add(struct node *node, const struct tally *tally,
     if (encoded.marks.size > room || day == NULL || day->purpose == FOR_NOTHING) {
         mp_writer_init(&writer, changed, room);
         if ((status = write_changed(node, encoded.marks, tally->seq, &writer)) != OK)
-            return status == STORE_DAMAGED ? OK : status;
+            return status;
         encoded.until = writer.status == OK ? feeds_own_mark(node)->seq : 0;
         encoded.marks = slice_of(changed, writer.size);
     }

@@ -325,6 +325,9 @@ static void continue_walk(struct node *node)
         return;
     }
     chapter = *current;
+    /* A failed read drops its turn, so the walk can only end in a later one. */
+    if (damage_in_copy(node, walk->feed) && damage_holds(node, "dissolution_turn"))
+        status = STORE_DAMAGED;
     while (status == OK && walk->stage != 0 && walk->work < work_max) {
         if ((status = step(node, &chapter)) != NOT_FOUND)
             continue;
@@ -332,7 +335,6 @@ static void continue_walk(struct node *node)
         if (status == OK && walk->stage != 0)
             enter_stage(node, walk->stage + 1);
     }
-    /* A damaged row must not fail the turn, because the event loop has to repair it. */
     if (status == AGAIN)
         node->dissolution->at_ms = turn_now(node) + ROUND_SPACING_MS;
     else if (status == TOO_LARGE)

@@ -225,7 +225,7 @@ static enum status withdraw(struct node *node, const struct review *review)
     const struct slice *view = history_chapter_view(values, &room);
     const size_t count = waiting.count;
 
-    base_read(review->member, base_notes_get(txn, review->member), &base);
+    base_notes_read(txn, review->member, &base);
     for (size_t i = count; i-- > 0;) {
         const struct slice stored = base_notes_value(view, waiting.cells[i].field);
 

@@ -92,7 +92,7 @@ enum status cell_answers_choose(struct node *node, const struct review *review,
     const struct slice *view = history_chapter_view(values, &room);
     const enum status status = waiting_read(review, &out->waiting);
 
-    base_read(review->member, base_notes_get(&node->turn->txn, review->member), &out->base);
+    base_notes_read(&node->turn->txn, review->member, &out->base);
     if (status != OK || !choose(answer, view, out, out_result) || !accepts)
         return status;
     if (is_member)
@@ -136,7 +136,7 @@ static enum status settle(struct node *node, const struct cell_answers *answers,
         return OK;
     const struct slice *view = history_chapter_view(values, &room);
 
-    base_read(review->member, base_notes_get(&node->turn->txn, review->member), &base);
+    base_notes_read(&node->turn->txn, review->member, &base);
     for (size_t i = 0; i < answers->waiting.count; i++) {
         const struct waiting_cell *cell = &answers->waiting.cells[i];
         const struct base_cell *before = base_find(&answers->base, list, cell->field);

@@ -641,6 +641,8 @@ enum status apply_switch_generation(struct node *node, uint32_t index, unsigned 
     if ((status = census_flush(node)) != OK)
         return turn_check(node, status);
     members = removals_accounted_for(node, index);
+    if (node->self->is_hq && damage_in_copy(node, index)) /* HQ's own count of it has waited */
+        calendar_note(node, node->feeds->own, RECORD_TALLY);
     if (tiers & TIERS_FEDERATION)
         status = reminders_save(node, index, generation, head->epoch);
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)

@@ -82,12 +82,20 @@ void damage_note_copy(struct node *node, uint32_t feed, unsigned tiers)
         node, &(struct replica_input){ .kind = INPUT_RECOUNTED, .feed = feed, .tiers = tiers });
 }
 
+bool damage_in_copy(const struct node *node, uint32_t feed)
+{
+    if (feed == NO_PEER || feed == node->feeds->own)
+        return false;
+    const struct replica_tier *tiers = node->feeds->list[feed]->replica.tier;
+
+    return tiers[TIER_FEDERATION].damaged || tiers[TIER_HQ].damaged;
+}
+
 const char *damage_of_copies(const struct node *node)
 {
-    for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
-        FOR_TIERS (tier, TIERS_BOTH)
-            if (node->feeds->list[i]->replica.tier[tier].damaged)
-                return node->feeds->list[i]->stored.origin;
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (damage_in_copy(node, i))
+            return node->feeds->list[i]->stored.origin;
     return NULL;
 }
 

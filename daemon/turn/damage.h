@@ -51,6 +51,8 @@ bool damage_holds(const struct node *node, const char *name);
 bool damage_holds_count(const struct node *node);
 /* R13.11: stop serving these tiers of another node's feed, and fetch them again. */
 void damage_note_copy(struct node *node, uint32_t feed, unsigned tiers);
+/* Check whether this is a damaged copy of another node's feed.  `feed` may be NO_PEER. */
+bool damage_in_copy(const struct node *node, uint32_t feed);
 /* Return the code of a chapter whose copy is damaged, or NULL. */
 const char *damage_of_copies(const struct node *node);
 

@@ -116,7 +116,7 @@ static uint64_t last_noted_s(struct store_txn *txn, const uint8_t id[ID_SIZE])
 {
     struct base note;
 
-    base_read(id, base_notes_get(txn, id), &note);
+    base_notes_read(txn, id, &note);
     return note.edited_s;
 }
 

@@ -394,8 +394,16 @@ static void test_hq_counts_a_damaged_copy_after_its_repair(void **state)
     (void)state;
     begin_count_date();
     (void)damage_member(HQ, "fr", '1');
-    settle();
+    node_close(&world.sites[FR].node);
+    for (int second = 0; second < 60; second++)
+        tick();
     assert_true(date_parse(slice_of_text("2024-01-20"), &date));
+    assert_ok(ledger_get(world.sites[HQ].node, date, "lu", LEDGER_FIRST, &entry));
+    assert_status(ledger_get(world.sites[HQ].node, date, "fr", LEDGER_HQ_DRAFT, &entry),
+                  NOT_FOUND);
+    assert_says(ask(HQ, "status", "{}").result, "copy-damaged");
+    start(&world.sites[FR]);
+    settle();
     assert_ok(ledger_get(world.sites[HQ].node, date, "fr", LEDGER_HQ_DRAFT, &entry));
     assert_true(entry.record.claimed.known);
     (void)insist(HQ, "days.close", "{" DATE "}");

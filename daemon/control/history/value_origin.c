@@ -57,7 +57,7 @@ static bool has_gap_since(struct node *node, const uint8_t member[ID_SIZE], uint
 {
     struct base base;
 
-    base_read(member, base_notes_get(&node->turn->txn, member), &base);
+    base_notes_read(&node->turn->txn, member, &base);
     return base_has_gap_since(&base, time_s * 1000);
 }
 
