@@ -247,12 +247,28 @@ static enum status add_roll(struct node *node, struct tally_record *record)
     return status == MISMATCH ? OK : status;
 }
 
+/* The tally's figures come from the counters.  A row whose value does not parse is in no line. */
+static bool adds_up(const struct tally_record *record)
+{
+    for (int kind = 0; kind < KINDS; kind++) {
+        uint64_t sum = 0;
+
+        for (size_t i = 0; i < record->claimed.count; i++)
+            sum += record->claimed.lines[i].active[kind];
+        if (sum != record->tally.active[kind])
+            return false;
+    }
+    return true;
+}
+
 static enum status add_breakdown(struct node *node, const struct day_terms *terms,
                                  struct tally_record *record)
 {
     const enum status status =
         counting_by_class(node, node->feeds->own, terms, &record->claimed);
 
+    if (status == OK && !adds_up(record))
+        return store_damaged(&node->turn->txn);
     if (status != OK || !node->self->is_hq || !calendar_of(node)->applications)
         return status;
     return home_notes_open(node, terms, record);

@@ -301,14 +301,18 @@ static int prepare(void **state)
     return 0;
 }
 
-/* Cut the row of a member short.  Return the row's generation. */
-static uint32_t damage_member(enum site site, const char *origin, char digit)
+enum harm { CUT_SHORT, VALUE_ZEROED };
+
+/* Damage the row of a member.  Return the row's generation. */
+static uint32_t damage_member(enum site site, const char *origin, char digit, enum harm harm)
 {
     struct node *node = world.sites[site].node;
     const uint32_t generation =
         node->feeds->list[feeds_find(node, origin)]->stored.tier[TIER_FEDERATION].generation;
     char text[] = "0190a1b2-c3d4-4e5f-8a6b-7c8d9eafb0c?";
-    uint8_t key[ROW_KEY_SIZE];
+    uint8_t buffer[ROW_KEY_SIZE];
+    uint8_t bytes[STORED_ROW_SIZE_MAX];
+    struct slice stored;
     uint8_t id[ID_SIZE];
     struct store_txn txn = { 0 };
     struct store_row row;
@@ -318,8 +322,16 @@ static uint32_t damage_member(enum site site, const char *origin, char digit)
     store_abort(&node->turn->txn);
     assert_ok(store_begin_write(node->turn->store, &txn));
     assert_ok(store_get_row(&txn, generation, id, &row));
-    assert_ok(table_put(&txn, TABLE_RECORDS, row_key(key, generation, row.seq[0]),
-                        slice_of_text("\3\1")));
+    const struct slice key = row_key(buffer, generation, row.seq[TIER_FEDERATION]);
+
+    assert_ok(table_get(&txn, TABLE_RECORDS, key, &stored));
+    memcpy(bytes, stored.data, stored.size);
+    if (harm == CUT_SHORT)
+        stored.size = 2;
+    else
+        memset(bytes + (row.value[TIER_FEDERATION].data - stored.data), 0,
+               row.value[TIER_FEDERATION].size);
+    assert_ok(table_put(&txn, TABLE_RECORDS, key, slice_of(bytes, stored.size)));
     assert_ok(store_commit_turn(&txn));
     return generation;
 }
@@ -342,6 +354,25 @@ static void assert_swept(enum site site, uint32_t generation)
     assert_status(store_next_id(txn, generation, id, id), NOT_FOUND);
 }
 
+static void run_for(int seconds)
+{
+    while (seconds-- > 0)
+        tick();
+}
+
+/* Check whether HQ has that count of the chapter, with its breakdown. */
+static bool holds_tally(const char *code, enum ledger_slot slot)
+{
+    struct ledger_entry entry;
+    int32_t date;
+
+    assert_true(date_parse(slice_of_text("2024-01-20"), &date));
+    if (ledger_get(world.sites[HQ].node, date, code, slot, &entry) == NOT_FOUND)
+        return false;
+    assert_true(entry.record.claimed.known);
+    return true;
+}
+
 static void test_a_transaction_with_a_failed_read_is_not_committed(void **state)
 {
     struct place *place = *state;
@@ -358,7 +389,7 @@ static void test_a_transaction_with_a_failed_read_is_not_committed(void **state)
 static void test_a_damaged_copy_fails_one_request_and_is_fetched_again(void **state)
 {
     (void)state;
-    const uint32_t generation = damage_member(HQ, "fr", '1');
+    const uint32_t generation = damage_member(HQ, "fr", '1', CUT_SHORT);
     const uint64_t edit =
         submit(HQ, "members.apply", "{ops:[" PUT(7, "gus", "2024-12-31") "]}");
     const uint64_t list = submit(HQ, "members.list", "{}");
@@ -377,7 +408,7 @@ static void test_a_damaged_copy_fails_one_request_and_is_fetched_again(void **st
 static void test_a_chapter_repairs_its_copy_of_hq(void **state)
 {
     (void)state;
-    const uint32_t generation = damage_member(FR, "hq", '4');
+    const uint32_t generation = damage_member(FR, "hq", '4', CUT_SHORT);
 
     assert_damaged(ask(FR, "members.list", "{chapter:'hq'}"), "data of hq is damaged");
     settle();
@@ -388,24 +419,17 @@ static void test_a_chapter_repairs_its_copy_of_hq(void **state)
 
 static void test_hq_counts_a_damaged_copy_after_its_repair(void **state)
 {
-    struct ledger_entry entry;
-    int32_t date;
-
     (void)state;
     begin_count_date();
-    (void)damage_member(HQ, "fr", '1');
+    (void)damage_member(HQ, "fr", '1', CUT_SHORT);
     node_close(&world.sites[FR].node);
-    for (int second = 0; second < 60; second++)
-        tick();
-    assert_true(date_parse(slice_of_text("2024-01-20"), &date));
-    assert_ok(ledger_get(world.sites[HQ].node, date, "lu", LEDGER_FIRST, &entry));
-    assert_status(ledger_get(world.sites[HQ].node, date, "fr", LEDGER_HQ_DRAFT, &entry),
-                  NOT_FOUND);
+    run_for(60);
+    assert_true(holds_tally("lu", LEDGER_FIRST));
+    assert_false(holds_tally("fr", LEDGER_HQ_DRAFT));
     assert_says(ask(HQ, "status", "{}").result, "copy-damaged");
     start(&world.sites[FR]);
     settle();
-    assert_ok(ledger_get(world.sites[HQ].node, date, "fr", LEDGER_HQ_DRAFT, &entry));
-    assert_true(entry.record.claimed.known);
+    assert_true(holds_tally("fr", LEDGER_HQ_DRAFT));
     (void)insist(HQ, "days.close", "{" DATE "}");
     assert_says(insist(HQ, "roll.list", "{all:true," DATE "}"), "listed:5 ");
 }
@@ -413,18 +437,13 @@ static void test_hq_counts_a_damaged_copy_after_its_repair(void **state)
 static void test_a_chapter_with_a_damaged_member_signs_no_count(void **state)
 {
     struct node *fr = world.sites[FR].node;
-    struct ledger_entry entry;
-    int32_t date;
 
     (void)state;
     begin_count_date();
-    (void)damage_member(FR, "fr", '1');
-    for (int second = 0; second < 300; second++)
-        tick();
-    assert_true(date_parse(slice_of_text("2024-01-20"), &date));
-    assert_status(ledger_get(world.sites[HQ].node, date, "fr", LEDGER_FIRST, &entry),
-                  NOT_FOUND);
-    assert_ok(ledger_get(world.sites[HQ].node, date, "lu", LEDGER_FIRST, &entry));
+    (void)damage_member(FR, "fr", '1', CUT_SHORT);
+    run_for(300);
+    assert_false(holds_tally("fr", LEDGER_FIRST));
+    assert_true(holds_tally("lu", LEDGER_FIRST));
     assert_in_range(fr->turn->counters.commits_failed, 1, 100);
     assert_says(ask(FR, "status", "{}").result, "store-damaged");
     assert_says(ask(FR, "doctor", "{}").result, "is damaged");
@@ -433,11 +452,23 @@ static void test_a_chapter_with_a_damaged_member_signs_no_count(void **state)
                    "restore");
     /* The node still follows the others. */
     (void)insist(LU, "members.apply", "{ops:[" PUT(8, "hana", "2024-12-31") "]}");
-    for (int second = 0; second < 40; second++)
-        tick();
+    run_for(40);
     assert_int_equal(feeds_mark(fr, feeds_find(fr, "lu"), TIER_FEDERATION)->seq,
                      feeds_own_mark(world.sites[LU].node)->seq);
     assert_int_equal(world.stops, 0);
+}
+
+/* Such a row reads without an error, and only the counters show that it is missing. */
+static void test_no_count_is_signed_without_its_breakdown(void **state)
+{
+    (void)state;
+    (void)insist(HQ, "days.declare", "{" DATE ",purpose:'dues'}");
+    settle();
+    begin_count_date();
+    (void)damage_member(FR, "fr", '1', VALUE_ZEROED);
+    run_for(30);
+    assert_true(holds_tally("lu", LEDGER_FIRST) && !holds_tally("fr", LEDGER_FIRST));
+    assert_says(ask(FR, "status", "{}").result, "A count that is due waits");
 }
 
 #define DAMAGE_TEST(name) cmocka_unit_test_setup_teardown(name, prepare, disband)
@@ -453,6 +484,7 @@ int main(int argc, char **argv)
         DAMAGE_TEST(test_a_chapter_repairs_its_copy_of_hq),
         DAMAGE_TEST(test_hq_counts_a_damaged_copy_after_its_repair),
         DAMAGE_TEST(test_a_chapter_with_a_damaged_member_signs_no_count),
+        DAMAGE_TEST(test_no_count_is_signed_without_its_breakdown),
     };
 
     if (argc > 1)
