@@ -100,6 +100,8 @@ static struct roll_row row_of(const struct roll *roll, struct slice raw)
         mp_reader_init_validated(&reader, field.raw);
         if (slice_is_text(field.name, "number"))
             row.number = mp_read_uint(&reader, UINT32_MAX);
+        if (slice_is_text(field.name, "deceased"))
+            row.reason = DECEASED;
         if (slice_is_text(field.name, "name"))
             row.reason = BALLOT;
         for (size_t i = 0; i < COUNT_OF(keys); i++)
@@ -189,8 +191,8 @@ bool roll_next(struct roll *roll, struct roll_row *out)
             return true;
     }
     /* A chapter's roll lacks the kind of a removed member, so compare with the tally. */
-    const size_t present =
-        count[BALLOT] + count[NO_ADDRESS] + count[REFUSED_ADDRESS] + count[SHARED_MAILBOX];
+    const size_t present = count[BALLOT] + count[NO_ADDRESS] + count[REFUSED_ADDRESS] +
+                           count[SHARED_MAILBOX] + count[DECEASED];
 
     roll->gone = roll->all                ? count[REMOVED]
                  : present < roll->voters ? roll->voters - present
@@ -347,13 +349,12 @@ json_t *election_quorum(const struct electorate *electorate, const json_t *day,
     }
     return json_pack(
         "{sssIsIsbsosIsIsO?sosO?so*}", "date", json_text(day, "date"), "individuals",
-        json_count(day, "individuals"), "quorum", quorum, "at_most", !has_each_person_once(list), "without_roll",
-        without, "voters", voters, "lapses_waiting", (json_int_t)expired, "lapses_unknown",
+        json_count(day, "individuals"), "quorum", quorum, "at_most",
+        !has_each_person_once(list), "without_roll", without, "voters", voters,
+        "lapses_waiting", (json_int_t)expired, "lapses_unknown",
         json_object_get(day, "lapses_unknown"), "roll_in_doubt", rolls_in_doubt(day),
         "without_classes", json_object_get(day, "without_classes"), "listed",
-        list == NULL
-            ? NULL
-            : json_pack("{sIsI}", "voters", voters, "quorum", quorum));
+        list == NULL ? NULL : json_pack("{sIsI}", "voters", voters, "quorum", quorum));
 }
 
 enum exit_code election_get_day(struct session *session, const char *date, json_t **out_day)

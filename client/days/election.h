@@ -28,6 +28,7 @@ uint64_t election_expired(const struct electorate *electorate, const json_t *fig
 enum reason {
     BALLOT,
     REMOVED,
+    DECEASED,
     OTHER_KIND,
     NO_ADDRESS,
     REFUSED_ADDRESS,

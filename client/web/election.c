@@ -45,7 +45,7 @@ void endpoint_quorum(const struct visitor *visitor, struct reply *reply, json_t 
     answer(reply, code, result, out);
 }
 
-/* {date, kinds?, all?} -> {voters, gone, no_address, shared_mailbox, voter_list?} */
+/* {date, kinds?, all?} -> {voters, gone, deceased, no_address, shared_mailbox, voter_list?} */
 void endpoint_roll_summary(const struct visitor *visitor, struct reply *reply, json_t *args,
                            struct http_answer *out)
 {
@@ -56,9 +56,10 @@ void endpoint_roll_summary(const struct visitor *visitor, struct reply *reply, j
     while (code == EXIT_OK && roll_next(&roll, &row))
         continue;
     json_auto_t *result = json_pack(
-        "{sO*sIsIsIsI}", "voter_list", roll.summary, "voters", (json_int_t)roll.voters, "gone",
-        (json_int_t)roll.gone, "no_address", (json_int_t)roll.ballots.count[NO_ADDRESS],
-        "shared_mailbox", (json_int_t)roll.ballots.count[SHARED_MAILBOX]);
+        "{sO*sIsIsIsIsI}", "voter_list", roll.summary, "voters", (json_int_t)roll.voters,
+        "gone", (json_int_t)roll.gone, "deceased", (json_int_t)roll.ballots.count[DECEASED],
+        "no_address", (json_int_t)roll.ballots.count[NO_ADDRESS], "shared_mailbox",
+        (json_int_t)roll.ballots.count[SHARED_MAILBOX]);
 
     (void)visitor;
     answer(reply, code != EXIT_OK ? code : roll.code, result, out);

@@ -67,7 +67,7 @@ enum status deaths_adopt(struct node *node, const uint8_t hq_id[ID_SIZE])
     const bool has_died = death_mark_says_died(newest.mark);
 
     if (has_died && !death_is_value(slice_of_text(newest.text)))
-        strcpy(newest.text, DEATH_YES);
+        memcpy(newest.text, DEATH_YES, sizeof DEATH_YES);
     return link_write(
         node, hq_id, (struct write_op){ .source = FROM_UPKEEP },
         (struct link_field[]){ { DEATH_MARK_FIELD, death_mark_format(newest.mark, mark) },

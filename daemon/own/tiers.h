@@ -42,8 +42,8 @@ enum status tiers_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 /* Return the tier of a member's field. */
 enum tier tiers_of_field(const struct tier_config *tier_config, struct slice field,
                          bool organization);
-/* Check whether a MessagePack value records a death.  It is in tier hq, whatever the chapter has
- * chosen for a field of its own with that name. */
+/* Check whether a MessagePack value records a death.  It is in tier hq, whatever the chapter
+ * has chosen for a field of its own with that name. */
 bool tiers_is_death(struct slice field, struct slice raw);
 /* Return the tier of a field whose MessagePack value is known.  Unless the chapter has chosen a
  * tier for it, mail=no is shared as widely as the e-mail address.  Anyone who can write to a

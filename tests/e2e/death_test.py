@@ -5,7 +5,9 @@ import pathlib
 
 from api import api_of
 from applying import approve, becomes, linked, members, record, sign_up
+from dated import Dated
 from days_test import equal, refused
+from dues_linked_test import by_chapter
 from federation import Federation, check, main
 from held_rows_test import give, listed, stored
 from hq_restore_test import back_up, recover, restore
@@ -113,13 +115,13 @@ def test_only_an_edit_by_hand_takes_it_back():
 
         refused(hq, ["members", "renew", member], "this member has died")
         for mode in "update", "fill":
-            result = give(hq, "Name,Email,Status,Expires\nIda Graf,graf@example.org,active,2099-12-31",
-                          "--apply", "--mode", mode, exits=0)
+            text = "Name,Email,Status,Expires\nIda Graf,graf@example.org,active,2099-12-31"
+            result = give(hq, text, "--apply", "--mode", mode, exits=0)
             check(result["changed"] == 0 and "still-deceased" in notices(result), result)
         with api_of(hq) as api:
             seen = api.send("GET", "/members/" + member)
-            answer = api.expect(200, "PUT", "/members/by-external-id/7",
-                                {**ida, "status": "active", "expires": "2099-12-31", "deceased": None},
+            body = {**ida, "status": "active", "expires": "2099-12-31", "deceased": None}
+            answer = api.expect(200, "PUT", "/members/by-external-id/7", body,
                                 {"If-Match": seen.headers["ETag"]})
             check("still-deceased" in str(answer), answer)
         equal((fact(hq, member), record(hq, member)["expires"]), (DEAD, ida["expires"]))
@@ -137,11 +139,11 @@ def test_only_an_edit_by_hand_takes_it_back():
 
         # The undo of a resignation leaves a later death, and that of a death takes it back.
         member = hq.add(name="Eva Paz", email="eva@example.org")["id"]
-        for word, by_hand, expected in ("deceased", None, ALIVE), ("resigned", "deceased=yes", DEAD):
-            made = give(hq, "Name,Email,Status\nEva Paz,eva@example.org," + word, "--apply", exits=0)
+        for word, expected in ("deceased", ALIVE), ("resigned", DEAD):
+            text = "Name,Email,Status\nEva Paz,eva@example.org," + word
+            made = give(hq, text, "--apply", exits=0)
             equal(record(hq, member)["status"], "left")
-            if by_hand:
-                edit(hq, member, by_hand)
+            edit(hq, member, "deceased=yes")
             hq.ctl("import", "undo", str(made["import_id"]), check=False)
             equal(fact(hq, member), expected)
 
@@ -179,12 +181,59 @@ def test_lists_record_it():
         equal(stored(fr, "deceased"), stored(hq, "deceased"))
 
         # Even a mirror changes nothing, and says so.
+        text = listed("Status", "active", count=7)
         for _ in range(2):
-            result = give(fr, listed("Status", "active", count=7), "--apply", "--mode", "mirror", exits=0)
+            result = give(fr, text, "--apply", "--mode", "mirror", exits=0)
         check(result["changed"] == 0 and "still-deceased" in notices(result), result)
         equal(stored(fr, "deceased"), stored(hq, "deceased"))
 
 
+def test_no_ballot_and_no_bill():
+    date, paid = "2032-01-10", {"expires": "2032-12-31"}
+    with Dated(begins="2031-12-01 12:00") as f:
+        hq = f.hq
+        f.join_all([], ["fr", "de"])
+        fr, de = f.nodes["fr"], f.nodes["de"]
+        hq.ctl("members", "year", "ends=12-31", "grace_days=30")
+        hq.ctl("days", "declare", date, "--for", "election",
+               "--currency", "EUR", "--rate", "individual=10")
+        omar, ida = sign_up(hq, "Omar", "fr de", **paid), sign_up(hq, "Ida", "de", **paid)
+        in_fr = approve(fr, omar)
+        approve(de, omar)
+        approve(de, ida)
+        late = fr.add(name="Late", email="late@example.org", **paid)["id"]
+        fr.add(name="Spouse", email="late@example.org", **paid)
+        becomes(hq, omar, answers="fr:active de:active")
+        f.agree()
+
+        # fr records one death before the date, but HQ hears of it only after its own count.
+        hq.stop()
+        edit(fr, in_fr, "deceased=yes")
+        fr.stop()
+        hq.start()
+        f.pass_to(date)
+        f.signed(date, ["fr"])
+        fr.start()
+        f.signed(date)
+        becomes(hq, omar, **DEAD)
+        edit(fr, late, "deceased=yes")
+        f.agree()
+        hq.ctl("days", "close", date)
+
+        owed = by_chapter(hq.json("dues", date), "amount")
+        equal((owed["fr"], owed["de"]), (2000, 1000))
+        _, out, err = hq.ctl("roll", "export", date, "--all", "--for", "belenios")
+        equal(sorted(out.split()), ["ida@example.org", "late@example.org"])
+        check("2 voters have died" in err, err)
+        equal(hq.json("roll", "quorum", date, "100%")["quorum"], 2)
+        equal(hq.json("days", "show", date)["review"], [])
+        for node, name in (hq, "Omar"), (fr, "Late"):
+            f.agree()
+            _, out, err = node.ctl("roll", "export", date)
+            check(name not in out and "1 voter has died" in err and "removed" not in err, out + err)
+        refused(fr, ["roll", "prove", date, late], "has died")
+
+
 if __name__ == "__main__":
     main(test_a_death_reaches_every_record, test_only_an_edit_by_hand_takes_it_back,
-         test_lists_record_it)
+         test_lists_record_it, test_no_ballot_and_no_bill)

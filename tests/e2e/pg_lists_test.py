@@ -230,7 +230,8 @@ def test_a_death_while_the_chapter_is_offline():
             f.hq.ctl("members", "edit", person, "deceased=yes")
         db = server.database("dead", f.hq)
         db.start()
-        same(db.in_step().column("SELECT gecos || ' ' || email FROM sympa"), ["Max ida@example.org"])
+        db.in_step()
+        same(db.column("SELECT gecos || ' ' || email FROM sympa"), ["Max ida@example.org"])
 
 
 if __name__ == "__main__":

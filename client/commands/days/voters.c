@@ -65,6 +65,7 @@ static void print_csv(struct roll *roll)
 static void print_array(const struct options *options, struct roll *roll)
 {
     static const char *const reasons[REASON_COUNT] = { [REMOVED] = "removed",
+                                                       [DECEASED] = "deceased",
                                                        [OTHER_KIND] = "kind",
                                                        [NO_ADDRESS] = "no-address",
                                                        [REFUSED_ADDRESS] = "no-address",
@@ -94,12 +95,14 @@ static bool report_list(const struct options *options, const json_t *summary)
     json_int_t signed_count = 0;
     json_int_t repeated = 0;
     json_int_t erased = 0;
+    json_int_t deceased = 0;
     bool complete = true;
 
     JSON_FOR_EACH (row, chapters) {
         signed_count += json_count(row, "signed");
         repeated += json_count(row, "repeated");
         erased += json_count(row, "erased");
+        deceased += json_count(row, "deceased");
         if (json_count(row, "found") == json_count(row, "signed") &&
             json_count(row, "uncertain") == 0 && !json_flag(row, "withholds"))
             continue;
@@ -119,6 +122,10 @@ static bool report_list(const struct options *options, const json_t *summary)
                 json_plural(row, "signed", "voter", "voters"), json_count(row, "found"),
                 json_count(row, "uncertain"));
     }
+    if (deceased != 0)
+        report_notice(options, "%lld %s", deceased,
+                      words_plural((size_t)deceased, "voter has died, and is not listed",
+                                   "voters have died, and are not listed"));
     if (!json_flag(summary, "closed"))
         report_warning(options, "the date is not closed, so the list may still change");
     report_notice(
@@ -164,6 +171,8 @@ static void report_ballots(const struct options *options, const struct roll *rol
         report_warning(options, "%" PRIu64 " %s been removed%s since the count", roll->gone,
                        words_plural(roll->gone, "voter has", "voters have"),
                        roll->all ? "" : ", erased or transferred");
+    warn_of(options, ballots, DECEASED, "voter has died, and gets no ballot",
+            "voters have died, and get no ballot");
     if (roll->all && ballots->count[NO_ADDRESS] != 0)
         report_warning(
             options,

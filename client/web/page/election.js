@@ -188,6 +188,7 @@ function rollPart({ day, page, nameOf, voting }) {
     }, `${_("Voter roll")}${all ? "" : ` ${page.chapter}`} ${day.date}.xlsx`);
     const refresh = refresher(result, async () => {
         const roll = await ask("roll.summary", { date: day.date, kinds: voting(), all });
+        const deceased = all ? sumOf(roll.voter_list.chapters, "deceased") : roll.deceased;
 
         return [
             el("div", { class: "apart" }, figures([all ? _("Voters") : _("Voters on this roll"), roll.voters]),
@@ -197,6 +198,8 @@ function rollPart({ day, page, nameOf, voting }) {
                 count(n_("{count} voter was removed, erased or transferred since the count, and is listed only"
                   + " by number.", "{count} voters were removed, erased or transferred since the count, and are"
                   + " listed only by number.", roll.gone), roll.gone),
+                count(n_("{count} voter has died, and gets no ballot.", "{count} voters have died, and get no ballot.", deceased),
+                      deceased),
                 count(n_("{count} voter has no usable e-mail address.",
                          "{count} voters have no usable e-mail address.", roll.no_address), roll.no_address),
                 count(n_("{count} voter has the same e-mail address as another voter.",

@@ -20,6 +20,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/death.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -79,6 +80,24 @@ static enum status refuse_roll(struct request *request, int32_t date, enum statu
     return request_store_error(request, status);
 }
 
+/* Whoever holds a proof can vote with it. */
+static enum status check_alive(struct request *request)
+{
+    struct node *node = request->node;
+    struct change row;
+    const enum status status = typed_records_read(node, node->feeds->own, RECORD_MEMBER,
+                                                  ARGUMENT(request, id)->id, &row);
+
+    if (status != OK)
+        return status == NOT_FOUND ? OK : request_store_error(request, status);
+    if (!death_is_in(
+            (struct slice[TIERS_ALL]){ row.value[TIER_FEDERATION], row.value[TIER_HQ] }))
+        return OK;
+    return request_refuse(request, REFUSAL("not-on-roll"), NOT_FOUND,
+                          "if that is a mistake: chapterctl members edit ID deceased=no",
+                          "that member has died, and gets no proof");
+}
+
 enum status control_roll_prove(struct request *request, struct mp_writer *writer)
 {
     char text[ROLL_LINE_SIZE];
@@ -87,7 +106,7 @@ enum status control_roll_prove(struct request *request, struct mp_writer *writer
     struct roll_line line;
     enum status status = open_roll(request, &held, &entry);
 
-    if (status != OK)
+    if (status != OK || (status = check_alive(request)) != OK)
         return status;
     if ((status = rolls_prove(request->node, &entry.record, &held.day.result.terms,
                               ARGUMENT(request, id)->id, &line)) != OK)
@@ -103,7 +122,7 @@ enum status control_roll_prove(struct request *request, struct mp_writer *writer
 }
 
 /* Write a voter with their current name and e-mail address.  A chapter's voter who has since
- * been removed appears as a number only.  `home` is NULL on a chapter's own roll. */
+ * been removed, or has died, appears without them.  `home` is NULL on a chapter's own roll. */
 static enum status write_voter(struct node *node, const struct voter *voter, const char *home,
                                struct mp_writer *writer)
 {
@@ -111,7 +130,8 @@ static enum status write_voter(struct node *node, const struct voter *voter, con
     struct change row = { .tiers = 0 };
     enum status status = typed_records_read(node, voter->feed, RECORD_MEMBER, voter->id, &row);
     struct slice values[TIERS_ALL] = { row.value[TIER_FEDERATION], row.value[TIER_HQ] };
-    const bool present = status == OK;
+    const bool has_died = status == OK && death_is_in(values);
+    const bool present = status == OK && !has_died;
 
     if (present && voter->feed == node->feeds->own)
         status = store_get_private(&node->turn->txn, voter->id, &values[TIER_CHAPTER]);
@@ -119,14 +139,16 @@ static enum status write_voter(struct node *node, const struct voter *voter, con
     if (all)
         mp_write_key_text(writer, "chapter",
                           node->feeds->list[voter->counted_in]->stored.origin);
+    if (has_died)
+        mp_write_key_bool(writer, "deceased", true);
     if (present)
         value_write_key_text(writer, "email", history_text(values, "email"));
     if (all)
         mp_write_key_text(writer, "home", home);
-    if (present || all) {
+    if (present || all)
         value_write_key_uuid(writer, "id", voter->id);
+    if (present || all || has_died)
         mp_write_key_text(writer, "kind", member_kind_name(voter->kind));
-    }
     if (present)
         value_write_key_text(writer, "name", history_text(values, "name"));
     mp_write_key_uint(writer, "number", voter->number);
@@ -151,6 +173,7 @@ void day_write_voter_list(struct mp_writer *writer, const struct day *day,
     for (size_t i = 0; i < day->result.count; i++) {
         const size_t row = mp_map_begin(writer);
         mp_write_key_text(writer, "chapter", day->tallies[i].code);
+        mp_write_key_uint(writer, "deceased", voters->chapters[i].deceased);
         mp_write_key_uint(writer, "erased", voters->chapters[i].erased);
         mp_write_key_uint(writer, "found", voters->chapters[i].found);
         mp_write_key_uint(writer, "repeated", voters->chapters[i].repeated);
