@@ -255,7 +255,7 @@ static bool adds_up(const struct tally_record *record)
 
         for (size_t i = 0; i < record->claimed.count; i++)
             sum += record->claimed.lines[i].active[kind];
-        if (sum != record->tally.active[kind])
+        if (sum != record->figures.by_status[kind][MEMBER_ACTIVE - 1])
             return false;
     }
     return true;
