@@ -13,8 +13,8 @@ void written_report(const struct options *options, const json_t *result, const c
 /* Print only the warnings, on standard error. */
 void written_warn(const struct options *options, const json_t *result, const char *id);
 
-/* Show the daemon's marks to people: "life" in place of the end date, as they would write it, and
- * a remark on the status of someone who joins later. */
+/* Show the daemon's marks to people: "life" in place of the end date, as they would write it,
+ * and a remark on the status of someone who joins later. */
 void written_show_marks(json_t *member);
 
 #endif

@@ -3,8 +3,8 @@
  *
  * A job reads the members once, and lapses those that the rule (lapse_rule.h) or the operator
  * allows.  It also takes back the lapses that a wrong clock has made (early_lapses.h), and
- * follows the join dates (own/join_dates.h).  Between jobs, the figures for `status` come from a
- * survey (own/lapse_survey.h). */
+ * follows the join dates (own/join_dates.h).  Between jobs, the figures for `status` come from
+ * a survey (own/lapse_survey.h). */
 #include "daemon/members/lapse.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/linked.h"

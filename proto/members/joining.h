@@ -2,8 +2,8 @@
 /* joining.h - Tell a member who waits for their join date from an applicant.
  *
  * Tallies are sums by status, so both are stored as pending.  Only the first has a mark, which
- * daemon/gate/joining.h maintains.  In a list, such a member is active and has a join date in the
- * future. */
+ * daemon/gate/joining.h maintains.  In a list, such a member is active and has a join date in
+ * the future. */
 #ifndef CHAPTERD_PROTO_JOINING_H
 #define CHAPTERD_PROTO_JOINING_H
 

@@ -124,7 +124,7 @@ def test_stored_by_the_last_release():
     if not (former := former_programs()):
         return
     with Dated().using(former) as f:
-        later, typo = (add(f.hq, "Joins " + date, "joined=" + date) for date in (AUGUST, "2062-03-01"))
+        later, typo = add(f.hq, "Later", "joined=" + AUGUST), add(f.hq, "Typo", "joined=2062-03-01")
         f.hq.stop()
         f.pass_to(AUGUST + " 09:00")
         restart(f.hq)
