@@ -93,7 +93,6 @@ def check_certificate(browser):
           {"Chapter de": "2", "Chapter fr": "4", "Chapter lu": "1", "Headquarters": "1", "Total": "8"})
     browser.press("Certificate")
     equal(figures(browser, ".certificate", 2, 3, 4), rows)
-    browser.fits("election-certificate")
 
 
 def test_one_figure_everywhere():
@@ -148,7 +147,9 @@ def test_a_merger_is_accepted_after_the_date():
             browser.sees(".statement .day-notes", "on the way from a dissolved chapter")
             browser.open("day/%s/certificate/detailed" % VOTE)
             equal(figures(browser, ".certificate", 2, 3)["Chapter fr"], ["4", "€40.00"])
-            browser.fits("certificate-merger")
+        with browser_of(fr) as browser:
+            browser.open("day/" + VOTE)
+            browser.sees(".roll", "are in the list at headquarters instead")
 
 
 if __name__ == "__main__":

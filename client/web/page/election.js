@@ -42,6 +42,10 @@ const hasLinked = (day, page) => day.chapters.some((row) => row.chapter === page
 
 const sayLinkedVote = _("Members who joined through headquarters are on its roll instead.");
 
+const noteMergers = ({ day, page, nameOf }) => noteChapters(
+    _("Members who were on the way from {names} are in the list at headquarters instead."),
+    day.mergers?.filter(({ into }) => into === page.chapter).map(({ chapter }) => chapter), nameOf);
+
 /* Name the number of individuals in the list of all voters.  Other types vote only by choice. */
 export const titleOfVoters = ({ voters }) =>
     voters.organizations + voters.affiliates > 0 ? _("Individual voters") : _("Voters");
@@ -66,8 +70,8 @@ function quorumPart({ day, nameOf, voting }) {
         }
         return [figures([_("Voters in the federation"), all.voters], [_("Quorum"), wanted.quorum]),
                 el("p", { class: "hint" }, all.at_most
-                    ? _("These figures are upper limits, because headquarters lacks some voters' names and cannot"
-                      + " tell who is in two chapters.")
+                    ? _("These figures are upper limits, because headquarters lacks a complete list of the voters and"
+                      + " cannot tell who is in two chapters.")
                     : _("The quorum is rounded up. Each person counts once.")),
                 drawNotes(noteChapters(_("{names}: included in these figures, but without a voter roll. These"
                   + " members cannot get proofs."), all.without_roll, nameOf),
@@ -109,7 +113,7 @@ async function lookUpOnRoll(election, { id, name }) {
               + " date began.")
             : _("{name} may not vote here: not an active member of this chapter when the count date began."), { name }), " ",
                            hasLinked(day, page) && [sayLinkedVote, " "],
-                           _("For someone who was transferred here since then, ask the former chapter."));
+                           noteMergers(election) || _("For someone who was transferred here since then, ask the former chapter."));
     }
     if (!voting().includes(place.kind)) {
         return sayMayNotVote(name, sayOtherType(place.kind));
@@ -128,7 +132,7 @@ async function lookUpInList(election, { id, chapter, name }) {
           + " may vote."), { name, chapter: nameOf(chapter) }));
     }
     if (voter === undefined) {
-        return sayMayNotVote(name, _("This person was not a member with a right to vote when the count date began."));
+        return sayMayNotVote(name, _("This person is not in the list of all voters."));
     }
     if (!voting().includes(voter.kind)) {
         return sayMayNotVote(name, sayOtherType(voter.kind));
@@ -243,7 +247,9 @@ function checkPart({ day, nameOf, voting }) {
 
 export const hasRoll = (day, { chapter }) => day.chapters.some((row) => row.chapter === chapter && row.roll);
 
-function explainRoll(day, page) {
+function explainRoll(election) {
+    const { day, page } = election;
+
     if (day.groups?.some((row) => row.chapter === page.chapter)) {
         return _("An interest group has no voter roll. Its members vote through their chapters.");
     }
@@ -254,7 +260,7 @@ function explainRoll(day, page) {
     }
     return page.isHq ? _("The voters of all chapters, with each person once.")
         : [_("The members who had a vote when the count date began, with their current names and addresses."),
-           hasLinked(day, page) && [" ", sayLinkedVote]];
+           hasLinked(day, page) && [" ", sayLinkedVote], " ", noteMergers(election)];
 }
 
 /* Draw the election of a count date that has begun.  Resolve to {drawn, refresh()}. */
@@ -281,7 +287,7 @@ export async function drawElection(day, page, nameOf) {
         el("div", { class: "cards" },
            quorum && el("section", { class: "card quorum" }, el("h2", {}, _("Quorum")), quorum.drawn),
            el("section", { class: "card roll" }, el("h2", {}, _("Voter roll")),
-              el("p", { class: "hint" }, explainRoll(day, page)), own[0].drawn)),
+              el("p", { class: "hint" }, explainRoll(election)), own[0].drawn)),
         el("details", { class: "screen-only proof" }, el("summary", {}, _("Voters' proofs")),
            el("p", {}, _("A proof is one line of text that shows that a member is on a chapter's voter roll, without" +
                " naming the member. Members get it from their own chapter's secretary.")),
