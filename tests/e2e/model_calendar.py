@@ -40,6 +40,15 @@ class Calendar:
             terms.paid_up = self.random.random() < 0.5
         self.declare(date)
 
+    def has_date_within(self, days):
+        return any(date <= self.model.today + days * DAY for date in self.coming())
+
+    def declare_election_within(self, days):
+        date = self.model.today + self.random.randint(NOTICE.days + 1, days) * DAY
+        self.declared[date] = Terms("election", self.no_vote())
+        self.set_rates(date)
+        checks.wait_for_copies(self.w)
+
     def declare_first_election(self):
         date = self.model.today + NOTICE + DAY
         self.declared[date] = Terms("election", self.no_vote(), True, dict.fromkeys(KINDS, 1250))
@@ -92,16 +101,23 @@ class Calendar:
             return
         fixed = terms.no_vote if terms and terms.purpose == "election" else ()
         members = self.model.count({*self.classes, *fixed})
-        self.unclosed.append(
-            checks.Count(today, members, {code: self.w.ids[code] for code in self.model.offices}))
+        dissolved = self.model.merger[0] if self.model.merger else None
+        ids = {code: self.w.ids[code] for code in (*self.model.offices, dissolved) if code}
+        self.unclosed.append(checks.Count(today, members, ids, dissolved,
+                                          {person for person, _ in self.model.unheard}))
+        if terms:
+            self.seen["member on the way billed"] += any(m.office == dissolved for m in members)
+            self.seen["late approval billed"] += any(
+                (m.person, terms.payer(m)) in self.model.unheard for m in members)
         self.seen["late tally"] += not self.w.all_online()
         self.seen["expired members counted"] += any(m.expired for m in members)
         self.seen["dropped class counted"] += any(
-            m.member_class != m.person.at[m.office].member_class for m in members)
+            m.member_class != m.person.at[m.office].member_class
+            for m in members if m.office != dissolved)
 
     def close(self, count):
         terms = self.declared.get(count.date)
-        checks.compare_tallies(self.w, count, self.f.signed(str(count.date)))
+        checks.compare_tallies(self.w, count, terms, self.f.signed(str(count.date)))
         if terms and self.w.chance(0.3):
             self.set_rates(count.date)
             self.seen["changed rate"] += 1
@@ -122,9 +138,12 @@ class Calendar:
             self.w.meet(member.person, "paid-up")
         self.seen["one bill for two chapters"] += member.office == HQ and len(member.payers) > 1
 
-    def work(self):
+    def close_all(self):
         while self.unclosed:
             self.close(self.unclosed.pop(0))
+
+    def work(self):
+        self.close_all()
         self.plan_dates()
         near = any(date < self.model.today + NOTICE for date in self.coming())
         if near or self.w.chance(0.5):

@@ -11,7 +11,7 @@ import surfaces
 from control import rows
 from dated import ROUND_S
 from federation import HEARD, Failed
-from membership_model import HQ, KINDS, Counted
+from membership_model import HQ, KINDS, Counted, Person
 from model_world import text
 
 
@@ -28,9 +28,20 @@ class Count:
     date: datetime.date
     members: list[Counted]
     ids: dict[str, dict[str, str]]  # office -> name -> id, on that date
+    dissolved: str | None  # the chapter whose merger was open
+    unheard: set[Person]  # whose answers HQ lacked when it signed its own figures
 
     def at(self, code):
         return [m for m in self.members if m.office == code]
+
+    def as_signed(self, terms):
+        """Return the members with the fewest and with the most expired ones that may be signed."""
+        def variant(doubt):
+            return [dataclasses.replace(m, unpaid=False, expired=m.expired or (
+                doubt if m.office == HQ and m.person in self.unheard else m.unpaid))
+                for m in self.members]
+
+        return (variant(False), variant(True)) if terms and terms.paid_up else (self.members,) * 2
 
 
 def equal(what, found, wanted, names=()):
@@ -107,12 +118,13 @@ def compare_list(w, code, wanted, reader):
         row["linked_to"] = row.get("hq_id") if row.get("hq_link") != "ended" else None
         row["for_life"] = "chapterd:life" in row
         found[row.get("name", row["id"])].append(row)
-    for name in {**wanted, **found}:
+    arriving = {p.name for p in w.model.on_the_way if code == w.model.merger[1]}
+    for name in (name for name in {**wanted, **found} if name not in arriving):
         fields = wanted.get(name, ["status"])
         equal("%s in the list of %s at %s" % (name, code, reader),
               [{field: row.get(field) for field in fields} for row in found.get(name, [])],
               [wanted[name]] if name in wanted else [], [name])
-    w.ids[code] = {name: row["id"] for name, (row,) in found.items()}
+    w.ids[code] = {name: row["id"] for name, (row, *_) in found.items()}
 
 
 def expected_list(w, code):
@@ -228,26 +240,29 @@ def compare_membership_checks(w, person):
 
 # Count dates.
 
-def compare_figures(what, row, members):
+def compare_figures(what, row, variants, **selection):
     """Compare signed figures.  These also include linked memberships, which count for nothing
     and depend on when the chapter heard from HQ."""
+    members, at_most = ([m for m in variant if selection.items() <= vars(m).items()]
+                        for variant in variants)
+    doubt = sum(m.expired for m in at_most) - sum(m.expired for m in members)
     extra = [row[kind + "s"] - count for kind, count in zip(KINDS, by_kind(members))]
     expired = row.get("expired", row.get("lapses_waiting")) - sum(m.expired for m in members)
-    if min(extra) < 0 or sum(extra) != row["linked"] or not 0 <= expired <= row["linked"]:
+    if min(extra) < 0 or sum(extra) != row["linked"] or not 0 <= expired <= row["linked"] + doubt:
         raise Difference("%s: %r, but the model has %r unlinked, of whom %d have expired" % (
             what, row, by_kind(members), sum(m.expired for m in members)), [])
 
 
-def compare_tallies(w, count, day):
+def compare_tallies(w, count, terms, day):
+    signed = count.as_signed(terms)
     equal("tallies of %s" % count.date, {row["chapter"] for row in day["chapters"]}, set(count.ids))
     for row in day["chapters"]:
-        compare_figures("tally for %s" % count.date, row, count.at(row["chapter"]))
+        compare_figures("tally for %s" % count.date, row, signed, office=row["chapter"])
     if w.classes:
         equal("classes without figures for %s" % count.date,
               {m.member_class for m in count.members} - {r["class"] for r in day["classes"]}, set())
         for row in day["classes"]:
-            compare_figures("class for %s" % count.date, row,
-                            [m for m in count.members if m.member_class == row["class"]])
+            compare_figures("class for %s" % count.date, row, signed, member_class=row["class"])
 
 
 def compare_closed_total(w, count):
@@ -260,31 +275,44 @@ def compare_closed_total(w, count):
 
 
 def compare_all_voters(w, count, terms):
-    """People whose record is gone have no name, or have been erased."""
+    """People whose record is gone have no name, or have been erased.
+
+    If HQ has lost its own roll, no node knows how HQ's members stood on the date.  HQ must then
+    list them rightly, or say that its part is uncertain."""
     voters = [m for m in count.members if terms.votes(m)]
     reply = w.f.hq.ask("roll.list", date=str(count.date), all=True)
-    names = [row["name"] for row in reply["members"] if "name" in row]
+    listed, parts = reply["members"], reply["voter_list"]["chapters"]
+    is_lost = (HQ, str(count.date)) in w.lost_rolls
+    if is_lost and any(part["chapter"] == HQ and part["uncertain"] for part in parts):
+        at_hq = {p.name for p in w.model.people if HQ in p.at}
+        voters = [m for m in voters if m.office != HQ]
+        listed = [row for row in listed if row["chapter"] != HQ]
+        parts = [part for part in parts if part["chapter"] != HQ]
+    else:
+        at_hq = set()
+    names = [row["name"] for row in listed if "name" in row]
     kept = {m.person.name for m in voters
             if count.ids[m.office][m.person.name] in w.ids[m.office].values()}
-    wrong = sorted((kept - {*names}) | ({*names} - {m.person.name for m in voters})
+    wrong = sorted((kept - {*names} - at_hq) | ({*names} - {m.person.name for m in voters})
                    | {name for name in names if names.count(name) > 1})
     equal("people wrongly on or off the list of all voters for %s" % count.date, wrong, [], wrong)
     homes = collections.defaultdict(set)
     for m in voters:
         homes[m.person.name].add(terms.payer(m) or next(iter(m.payers), HQ))
-    for row in reply["members"]:
-        if "name" in row:
+    for row in listed:
+        if "name" in row and not (is_lost and row["chapter"] == HQ):
             equal("home of the voter %s for %s" % (row["name"], count.date),
                   {row["home"]} - homes[row["name"]], set(), [row["name"]])
-    for row in reply["voter_list"]["chapters"]:
+    for row in parts:
         equal("voters of %(chapter)s found at HQ" % row, row["found"],
               sum(m.office == row["chapter"] for m in voters))
-    return reply["members"]
+    return None if at_hq else listed
 
 
 def compare_dues(w, count, terms):
     date = str(count.date)
-    wanted = {code: terms.dues(code, count.members) for code in count.ids if code != HQ}
+    wanted = {code: terms.dues(code, count.members) for code in count.ids
+              if code not in (HQ, count.dissolved)}
     for reader in HQ, w.random.choice(w.chapters()):
         dues = w.f.nodes[reader].json("dues", date)
         equal("chapters billed for " + date, {row["chapter"] for row in dues["rows"]}, set(wanted))
@@ -311,7 +339,7 @@ def compare_dues(w, count, terms):
 def compare_election(w, count, terms):
     date = str(count.date)
     for code, ids in count.ids.items():
-        if (code, date) in w.lost_rolls:
+        if (code, date) in w.lost_rolls or code == count.dissolved:
             continue
         names = {key: name for name, key in ids.items()}
         wanted = {ids[m.person.name] for m in count.at(code) if terms.votes(m)}
@@ -323,10 +351,15 @@ def compare_election(w, count, terms):
     listed = compare_all_voters(w, count, terms)
     share = w.random.choice(["1/3", "2/3", "1/2"])
     voters = sum(m.kind == "individual" and terms.votes(m) for m in count.members)
-    found = w.f.nodes[w.random.choice(w.online())].json("roll", "quorum", date, share)
+    reader = w.random.choice(w.online())
+    found = w.f.nodes[reader].json("roll", "quorum", date, share)
     w.results["voters for " + date] = voters
-    if "listed" in found:
+    if reader == HQ and listed is not None:  # the others have only the signed numbers
         voters = sum(row["kind"] == "individual" for row in listed)
+    else:
+        most, fewest = (sum(m.kind == "individual" and terms.votes(m) for m in variant)
+                        for variant in count.as_signed(terms))
+        voters = min(max(found["voters"], fewest), most)
     equal("voters and quorum of %s for %s" % (share, date), (found["voters"], found["quorum"]),
           (voters, math.ceil(voters * Fraction(share))))
     w.seen["roll"] += 1

@@ -126,6 +126,8 @@ class Loss:
                 own = person.at[HQ]
                 fields = {"name": person.name, "email": person.email, "mail": own.mail,
                           "applies_to": text(person.applies_to)}
+                if own.deceased:
+                    fields["deceased"] = "yes"
                 if own.member_class in (None, *w.classes):  # a dropped class cannot be entered
                     fields["member_class"] = own.member_class
                 w.tell(person, "hq enters the lost values again")

@@ -13,7 +13,7 @@ from membership_model import HQ, Office, Person, Society
 FEATURES = ("HQ first", "chapter first", "fee at HQ", "fee at chapter", "fee setting", "own year",
             "inherited year", "grace", "class", "paid-up", "mirror at HQ", "mirror at chapter",
             "API", "merge at HQ", "merge at chapter", "transfer", "dissolution", "erasure", "undo",
-            "offline", "New Year", "life")
+            "offline", "New Year", "life", "death", "late answer")
 PAIRS = set(itertools.combinations(FEATURES, 2))
 
 
