@@ -24,6 +24,7 @@ const texts = new Map(Object.entries({
     "busy": _("The system is busy. Try again in a moment."),
     "chapter-full": _("Nothing more can be saved, because the size limit set by headquarters has been reached. Headquarters can raise it."),
     "clock": _("This is not possible while the computer's date is in doubt. Ask your administrator to check its clock."),
+    "copy-damaged": _("This computer's copy of another chapter's data is damaged and is being fetched again. Try again later."),
     "gone": _("This entry was not found. Someone may have removed it."),
     "hq-only": _("Only headquarters can do this."),
     "not-joined-yet": _("Changes cannot be saved until headquarters has been reached for the first time. Try again later."),
@@ -31,6 +32,7 @@ const texts = new Map(Object.entries({
     "old-key": _("Changes cannot be saved, because this computer's security key is out of date. Tell your administrator."),
     "recovering": _("Changes cannot be saved while your data is being recovered. Try again when the recovery has finished."),
     "revoked": _("Changes cannot be saved, because headquarters has closed this chapter."),
+    "store-damaged": _("The database on this computer is damaged, so this is not possible. Tell your administrator now, and keep your backups."),
     "suspended": _("Changes cannot be saved, because headquarters has suspended this chapter."),
 
     /* A member */
