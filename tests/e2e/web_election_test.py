@@ -90,7 +90,8 @@ def check_choices_survive_a_reload(browser):
 def check_certificate(browser):
     rows = figures(browser, ".counts", 2, 3, 4)
     equal({name: row[2] for name, row in rows.items()},
-          {"Chapter de": "2", "Chapter fr": "4", "Chapter lu": "1", "Headquarters": "1", "Total": "8"})
+          {"Chapter de": "2", "Chapter fr": "4", "Chapter lu": "1", "Headquarters": "1",
+           "Total": "8"})
     browser.press("Certificate")
     equal(figures(browser, ".certificate", 2, 3, 4), rows)
 
