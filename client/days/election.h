@@ -85,8 +85,8 @@ bool share_read(const struct options *options, const char *word, struct share *o
 /* Get a count date as "days.show" gives it.  Report an error unless the date is closed. */
 enum exit_code election_get_day(struct session *session, const char *date,
                                 json_t **out_day) MUST_CHECK;
-/* Compute the quorum of a closed date, as `roll quorum --json` prints it.  It is a share of HQ's
- * list of all voters.  Without that list, the signed numbers give an upper limit. */
+/* Compute the quorum of a closed date, as `roll quorum --json` prints it.  It is a share of
+ * HQ's list of all voters.  Without that list, the signed numbers give an upper limit. */
 json_t *election_quorum(const struct electorate *electorate, const json_t *day,
                         struct share share);
 
