@@ -19,11 +19,11 @@ def count(f):
     """Close a date.  lu signs no breakdown, as an older node would, and HQ counts be."""
     fr, lu, be = (f.join(code, listen=False) for code in ("fr", "lu", "be"))
     f.hq.ctl("classes", "set", "student=no-vote", "senior=vote")
-    fr.ctl("members", "year", "fee=hq", "grace_days=none")  # a record without a table
+    fr.ctl("members", "year", "fee=hq", "grace_days=30")  # a record without a table
     f.agree()
     for node in (fr, fr, lu, be):
         node.add(name="Student", member_class="student")
-    for _ in range(8):  # so many that they stay active
+    for _ in range(8):
         fr.add(name="Late", member_class="student", expires="2031-06-30")
     fr.add(name="Acme", member_class="senior", kind="organization")
     fr.add(name="Ann")
