@@ -134,15 +134,12 @@ static void print_next_steps(const json_t *day)
                      json_text(day, "date"));
 }
 
-/* Copy the rows.  The last change helps only to explain a decline. */
 static json_t *rows_to_show(const json_t *day)
 {
     json_t *rows = json_deep_copy(json_object_get(day, "review"));
 
     JSON_FOR_EACH (row, rows)
-        if (!json_is_object(json_object_get(row, "decline")))
-            (void)json_object_del(row, "last_change");
-        else if (json_is_null(json_object_get(row, "last_change")))
+        if (json_is_null(json_object_get(row, "last_change")))
             json_set_text(row, "last_change", "not known");
     return rows;
 }

@@ -59,8 +59,7 @@ const sayInReview = ({ in_review: count }) => count > 0 && fill(
 function drawProblem(day, row) {
     const href = `#/day/${day.date}/doubts/${row.chapter}`;
 
-    return [sayWhy(row), row.decline && sayLastChange(row),
-            ...sayDoubts(row).map((text) => row.named > 0 ? el("a", { href }, text) : text), sayInReview(row)]
+    return [sayWhy(row), sayLastChange(row), ...sayDoubts(row).map((text) => row.named > 0 ? el("a", { href }, text) : text), sayInReview(row)]
         .filter(Boolean).map((line) => el("div", {}, line));
 }
 

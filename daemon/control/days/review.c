@@ -394,7 +394,7 @@ static void write_finding(struct node *node, const struct finding *finding, bool
     write_decline(&row->decline, writer);
     mp_write_key_uint(writer, "expired", row->expired);
     mp_write_key_uint(writer, "in_review", row->in_review);
-    if (last_change_is_visible(node, row->code))
+    if (row->decline.reason != DECLINE_NONE && last_change_is_visible(node, row->code))
         value_write_key_date_if(writer, "last_change", changed != 0, changed);
     value_write_key_time(writer, "list_read", row->list_read_s);
     value_write_key_uint_if(writer, "members", row->has_figures, finding->members);
