@@ -9,6 +9,7 @@ from applying import approve, linked, sign_up
 from browser import browser_of, run
 from dated import Dated
 from days_test import equal
+from decline_test import BEGIN, MARCH, await_changes, lose_members
 from doubts_test import DUES, ELECTION, count, declare
 from federation import check
 from homes_test import join
@@ -112,5 +113,23 @@ def test_an_election_in_january():
             check(not browser.all(".day-review, .quorum"), "a chapter sees what is for HQ")
 
 
+def test_a_secretary_has_stopped():
+    with Dated(begins=BEGIN + " 12:00") as f:
+        lose_members(f)
+        f.join("ch")
+        await_changes(f, be="2032-02-02", ch=None, fr=BEGIN, lu="2032-01-10")
+        with browser_of(f.hq) as browser:
+            browser.open("day/" + MARCH)
+            browser.sees(".day-review tr", "fallen from \u206812\u2069 on \u2068Jan 1, 2032\u2069 to \u20680")
+            browser.sees(".day-review tr", "Last change by a person or a list: Dec 20, 2031")
+            browser.sees(".day-review tr", "Many members have lapsed since")
+            browser.open("chapters")
+            browser.sees("main tr", "Dec 20, 2031")
+            browser.sees("main tr", "not known")
+            browser.fits("decline-chapters")
+            browser.press("Chapter fr")
+            browser.sees(".chapter-facts", "Last change by a person or a list: Dec 20, 2031")
+
+
 if __name__ == "__main__":
-    run(test_an_election_in_january)
+    run(test_an_election_in_january, test_a_secretary_has_stopped)
