@@ -3,7 +3,7 @@
 
 import pathlib
 
-from api import api_of
+from api import Api, api_of
 from applying import approve, becomes, linked, members, record, sign_up
 from dated import Dated
 from days_test import equal, refused
@@ -11,6 +11,7 @@ from dues_linked_test import by_chapter
 from federation import Federation, check, main
 from held_rows_test import give, listed, stored
 from hq_restore_test import back_up, recover, restore
+from page_server import page_of
 
 DEAD = {"status": "left", "deceased": "yes"}
 ALIVE = {"status": "active", "deceased": None}
@@ -136,6 +137,16 @@ def test_only_an_edit_by_hand_takes_it_back():
         equal(fact(hq, member), DEAD)
         edit(hq, member, "deceased=no")
         equal(fact(hq, member), ALIVE)
+
+        # A program that repeats a death does not undo its correction.
+        with page_of(hq) as page:
+            body = {"name": "Paul Roy", "status": "deceased"}
+            api = Api(page, api.token)
+            member = api.expect(201, "PUT", "/members/by-external-id/8", body)["id"]
+            equal(fact(hq, member), DEAD)
+            edit(hq, member, "status=active")
+            api.expect(200, "PUT", "/members/by-external-id/8", body)
+            equal(fact(hq, member), ALIVE)
 
         # The undo of a resignation leaves a later death, and that of a death takes it back.
         member = hq.add(name="Eva Paz", email="eva@example.org")["id"]
