@@ -10,6 +10,7 @@
 #include "daemon/days/counted_lists.h"
 #include "daemon/days/checked.h"
 #include "daemon/days/counting.h"
+#include "daemon/days/home_rule.h"
 #include "daemon/days/rolls.h"
 #include "daemon/days/stand_in.h"
 #include "daemon/days/standings.h"
@@ -326,10 +327,9 @@ static enum status make(struct node *node, const struct day_terms *terms, uint32
     /* The draft's list gets its homes from home_notes.c.  A restore may have lost those
      * notes. */
     const bool finds_homes = making.has_homes && occasion == FOR_TALLY;
-    const struct counting counting = { .feed = feed,
-                                       .date = tally->date,
-                                       .homes_on = finds_homes ? tally->date : 0,
-                                       .paid_up = terms->paid_up };
+    const struct counting counting = {
+        .feed = feed, .date = tally->date, .homes_on = tally->date, .paid_up = terms->paid_up
+    };
     struct counted_list opening;
     struct ledger_entry hqs;
     char name[META_NAME_SIZE];
@@ -353,8 +353,9 @@ static enum status make(struct node *node, const struct day_terms *terms, uint32
         hqs.record.tally.seq == tally->seq;
     mp_writer_init_heap(&making.entries, UINT32_MAX);
     mp_writer_init_heap(&making.homes, UINT32_MAX);
-    if ((status = stand_in_walk(&stand_in, &counting, add_present, &making)) != OK ||
-        (status = add_former(node, feed, opening, &making)) != OK)
+    status = finds_homes ? home_rule_walk(node, &counting, add_present, &making)
+                         : stand_in_walk(&stand_in, &counting, add_present, &making);
+    if (status != OK || (status = add_former(node, feed, opening, &making)) != OK)
         return status;
     *work += making.entries.size / sizeof(struct counted_entry);
     if (making.has_homes && (status = put_list(node, name_of_own(tally->date, OWN_HOMES, name),

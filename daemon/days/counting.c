@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* counting.c - Give each active member of one feed a class, an expiry flag and a payer. */
 #include "daemon/days/counting.h"
-#include "daemon/days/home_rule.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/own/history.h"
 #include "daemon/own/join_dates.h"
@@ -61,24 +60,12 @@ bool counting_is_member(struct node *node, const struct change *row)
            link_facts_person(node, hq_id).status == MEMBER_ACTIVE;
 }
 
-static void add_home(struct home_choice choice, bool paid_up, struct counted_member *member)
-{
-    member->home = home_rule_billed(choice, paid_up);
-    member->home_has_end = choice.home_has_end;
-    member->also_in = choice.also_in;
-    member->expired |= paid_up && choice.is_unpaid;
-}
-
 enum status counting_walk(struct node *node, const struct counting *counting,
                           counting_visit *visit, void *context)
 {
     CLEANUP(member_scan_close) struct member_scan scan = member_scan_feed(node, counting->feed);
     const int32_t grace_days = year_grace(year_of_feed(node, counting->feed));
-    CLEANUP(home_rule_done) struct home_rule rule = { .first = NULL };
-    size_t person = 0;
 
-    if (counting->homes_on != 0)
-        scan.status = home_rule_gather(node, counting, &rule);
     while (member_scan_next(&scan)) {
         struct slice values[TIERS_ALL];
         struct member_facts facts = read_row(&scan.row, values);
@@ -105,8 +92,6 @@ enum status counting_walk(struct node *node, const struct counting *counting,
 
         member.past_grace =
             member.expired && ends_before(values, "expires", counting->date - grace_days);
-        if (counting->homes_on != 0)
-            add_home(home_rule_choose(&rule, person++), counting->paid_up, &member);
         scan.status = visit(context, &member);
     }
     return member_scan_result(&scan);

@@ -15,10 +15,10 @@ struct counting {
     uint32_t feed;
     int32_t date;
     struct classes classes;
-    /* For HQ's own feed: find the homes among the chapters' members as they are on this day,
-     * which is `date` except in an estimate.  0: find no homes. */
+    /* For home_rule.h: find the homes among the chapters' members as they are on this day,
+     * which is `date` except in an estimate. */
     int32_t homes_on;
-    bool paid_up; /* this needs `homes_on` */
+    bool paid_up;
 };
 
 /* Why somebody should look at a counted member.  The values are stored. */
@@ -43,7 +43,7 @@ struct counted_member {
     const struct member_class *member_class; /* NULL if none, or if this node cannot see it */
     bool expired;    /* this node holds an end date, and it is before the count date */
     bool past_grace; /* so is the end of the grace period */
-    /* The rest needs `homes_on`. */
+    /* Only home_rule_walk() sets the rest. */
     const char *home;    /* the chapter in whose share the person is, or NULL */
     bool home_has_end;   /* the member at home has an end date, or is one for life */
     const char *also_in; /* a chapter that counts the person too, or NULL */

@@ -181,7 +181,6 @@ static void write_alike(const struct finder *finder, const struct slice values[T
 struct gathering {
     struct finder finder;
     const struct counting *counting;
-    const struct member_class *classes; /* those of the walk */
     struct mp_writer persons;
     struct gathered {
         struct mp_writer named;
@@ -338,7 +337,8 @@ static enum status add_person(void *context, const struct counted_member *member
     roll_mark(member->id, key);
     memcpy(person.mark, key, ROLL_MARK_SIZE);
     if (member->member_class != NULL)
-        person.class_number = (uint8_t)(1 + (member->member_class - gathering->classes));
+        person.class_number =
+            (uint8_t)(1 + (member->member_class - gathering->counting->classes.list));
     if (member->expired)
         person.flags |= PERSON_EXPIRED;
     if (counting_has_end(member->values))
@@ -464,7 +464,6 @@ enum status home_facts_gather(struct node *node, const struct counting *counting
                                    .counting = counting,
                                    .chapters =
                                        calloc(ORIGINS_MAX, sizeof *gathering.chapters) };
-    struct counting plain = *counting;
     uint32_t feeds[ORIGINS_MAX];
     size_t count = 0;
 
@@ -474,9 +473,7 @@ enum status home_facts_gather(struct node *node, const struct counting *counting
     for (size_t i = 0; i < node->roster->count; i++)
         if ((feeds[count] = feeds_find(node, node->roster->list[i]->entry.code)) != NO_PEER)
             mp_writer_init_heap(&gathering.chapters[feeds[count++]].named, UINT32_MAX);
-    plain.homes_on = 0;
-    gathering.classes = plain.classes.list;
-    enum status status = counting_walk(node, &plain, add_person, &gathering);
+    enum status status = counting_walk(node, counting, add_person, &gathering);
 
     mp_write_array(out, 3);
     write_list(out, &gathering.persons);

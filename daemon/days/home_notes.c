@@ -3,7 +3,6 @@
  *
  *   "counted.2027-07-01._homes"     -> the salt of HQ's tally || the facts at its count
  *   "counted.2027-07-01._homes.fr"  -> the facts about the rows in the chapter's tally
- *   "counted.2027-07-01._homes._id" -> that salt || the hash of the last list of shares
  *
  * The salt shows whether a note is from another count, which a restored HQ may have made. */
 #include "daemon/days/home_notes.h"
@@ -22,8 +21,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-
-#define SHARES_PART "_id"
 
 /* `part` is NULL for the facts at HQ's count. */
 static const char *name_of(int32_t date, const char *part, char out[META_NAME_SIZE])
@@ -45,24 +42,24 @@ static enum status put(struct node *node, int32_t date, const char *part, struct
 }
 
 static enum status put_salted(struct node *node, const struct tally_record *opening,
-                              const char *part, struct slice value)
+                              struct slice value)
 {
     CLEANUP(mp_writer_done) struct mp_writer salted = { 0 };
 
     mp_writer_init_heap(&salted, UINT32_MAX);
     mp_write_raw(&salted, slice_of(opening->salt, SALT_SIZE));
     mp_write_raw(&salted, value);
-    return salted.status == OK ? put(node, opening->tally.date, part, mp_writer_bytes(&salted))
+    return salted.status == OK ? put(node, opening->tally.date, NULL, mp_writer_bytes(&salted))
                                : salted.status;
 }
 
 static enum status get_salted(struct node *node, const struct tally_record *opening,
-                              const char *part, struct slice *out)
+                              struct slice *out)
 {
     char name[META_NAME_SIZE];
     struct slice value;
     const enum status status =
-        checked_get(&node->turn->txn, name_of(opening->tally.date, part, name), &value);
+        checked_get(&node->turn->txn, name_of(opening->tally.date, NULL, name), &value);
 
     if (status != OK)
         return status;
@@ -100,26 +97,13 @@ enum status home_notes_open(struct node *node, const struct day_terms *terms,
     if (status != OK || (status = home_rule_gather(node, &counting, &rule)) != OK ||
         (status = home_rule_write_shares(&rule, &shares)) != OK ||
         (status = forget(node, terms->date)) != OK ||
-        (status = put_salted(node, record, NULL, mp_writer_bytes(&rule.gathered))) != OK)
+        (status = put_salted(node, record, mp_writer_bytes(&rule.gathered))) != OK)
         return status;
     for (size_t i = 0; i < rule.facts.person_count && terms->paid_up; i++)
         breakdown_line_of(&record->claimed, home_rule_class(&rule, i))
             ->expired[rule.facts.persons[i].kind - 1] += home_rule_choose(&rule, i).is_unpaid;
     record->shares = shares_id_of(mp_writer_bytes(&shares));
     return shares_keep(node, mp_writer_bytes(&shares));
-}
-
-enum status home_notes_shares(struct node *node, const struct tally_record *opening,
-                              struct shares_id *out)
-{
-    struct slice hash;
-    const enum status status = get_salted(node, opening, SHARES_PART, &hash);
-
-    *out = opening->shares;
-    if (status == OK && hash.size == HASH_SIZE)
-        memcpy(out->hash, hash.data, HASH_SIZE);
-    /* The next choice, at the latest when the date is closed, replaces a damaged hash. */
-    return status == NOT_FOUND || status == STORE_DAMAGED ? OK : status;
 }
 
 /* --- choosing again ----------------------------------------------------------------------- */
@@ -149,7 +133,7 @@ static enum status read_facts(struct node *node, int32_t date, struct choosing *
     enum status status;
 
     if ((status = ledger_get(node, date, "hq", LEDGER_FIRST, &choosing->opening)) != OK ||
-        (status = get_salted(node, &choosing->opening.record, NULL, &encoded)) != OK)
+        (status = get_salted(node, &choosing->opening.record, &encoded)) != OK)
         return status;
     return home_facts_read(encoded, &choosing->rule.facts);
 }
@@ -288,8 +272,7 @@ enum status home_notes_choose(struct node *node, struct day *day)
     if (has_same_shares)
         return day->closed ? forget(node, terms->date) : OK;
     day->result.shares = shares_id_of(shares);
-    status = put_salted(node, &choosing.opening.record, SHARES_PART,
-                        slice_of(day->result.shares.hash, HASH_SIZE));
+    status = ledger_put_shares(node, &choosing.opening.record, &day->result.shares);
     return status == OK ? shares_keep(node, shares) : status;
 }
 

@@ -25,8 +25,5 @@ enum status home_notes_follow(struct node *node, const struct day *day, size_t i
 /* Choose the homes by the tallies that apply to `day`, and update its shares.  If a restore has
  * lost the notes, the shares stay as they are. */
 enum status home_notes_choose(struct node *node, struct day *day) MUST_CHECK;
-/* Get the shares of the last choice, or else those of the opening. */
-enum status home_notes_shares(struct node *node, const struct tally_record *opening,
-                              struct shares_id *out) MUST_CHECK;
 
 #endif

@@ -195,6 +195,41 @@ const char *home_rule_class(const struct home_rule *rule, size_t person)
     return number != 0 ? rule->facts.classes[number - 1] : "";
 }
 
+struct homes_walk {
+    struct home_rule rule;
+    size_t person;
+    bool paid_up;
+    counting_visit *visit;
+    void *context;
+};
+
+static enum status add_home(void *context, const struct counted_member *member)
+{
+    struct homes_walk *walk = context;
+    const struct home_choice choice = home_rule_choose(&walk->rule, walk->person++);
+    struct counted_member homed = *member;
+
+    homed.home = home_rule_billed(choice, walk->paid_up);
+    homed.home_has_end = choice.home_has_end;
+    homed.also_in = choice.also_in;
+    homed.expired |= walk->paid_up && choice.is_unpaid;
+    return walk->visit(walk->context, &homed);
+}
+
+enum status home_rule_walk(struct node *node, const struct counting *counting,
+                           counting_visit *visit, void *context)
+{
+    struct homes_walk walk = { .paid_up = counting->paid_up,
+                               .visit = visit,
+                               .context = context };
+    enum status status = home_rule_gather(node, counting, &walk.rule);
+
+    if (status == OK)
+        status = counting_walk(node, counting, add_home, &walk);
+    home_rule_done(&walk.rule);
+    return status;
+}
+
 /* --- shares ------------------------------------------------------------------------------- */
 
 static int compare_code(const void *code, const void *chapter)

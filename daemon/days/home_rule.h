@@ -40,6 +40,10 @@ struct home_choice home_rule_choose(const struct home_rule *rule, size_t person)
 const char *home_rule_billed(struct home_choice choice, bool paid_up);
 /* Return the name of a person's class, or "". */
 const char *home_rule_class(const struct home_rule *rule, size_t person);
+/* Visit HQ's members like counting_walk(), with the homes that they have by the present
+ * facts. */
+enum status home_rule_walk(struct node *node, const struct counting *counting,
+                           counting_visit *visit, void *context) MUST_CHECK;
 /* Encode the list of shares.  `out` starts as zeros, and the caller frees it. */
 enum status home_rule_write_shares(const struct home_rule *rule,
                                    struct mp_writer *out) MUST_CHECK;

@@ -2,10 +2,10 @@
 /* ledger.c - Store tallies and results in the meta table, which every store format has:
  *
  *   "tally.2027-07-01.fr.a" -> [value of the record (bin), arrival (s), verdict, changed]
+ *   "day.2027-07-01.shares" -> the salt of HQ's tally || the hash of its last list of shares
  *   "day.2027-07-01"        -> value of the record, once it has a result
  *   "second.2027-07-01"     -> at HQ, when it learned of another result (s) */
 #include "daemon/days/ledger.h"
-#include "daemon/days/home_notes.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
@@ -224,6 +224,39 @@ static struct shares_id open_shares(struct node *node, int32_t date, struct shar
     return current.shares;
 }
 
+static const char *name_of_shares(int32_t date, char out[META_NAME_SIZE])
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)snprintf(out, META_NAME_SIZE, META_DAY "%s.shares", date_format(date, text));
+    return out;
+}
+
+enum status ledger_put_shares(struct node *node, const struct tally_record *opening,
+                              const struct shares_id *id)
+{
+    struct mp_writer *writer = turn_writer(node);
+    char name[META_NAME_SIZE];
+
+    mp_write_raw(writer, slice_of(opening->salt, SALT_SIZE));
+    mp_write_raw(writer, slice_of(id->hash, HASH_SIZE));
+    return put(node, name_of_shares(opening->tally.date, name), writer);
+}
+
+static enum status get_shares(struct node *node, const struct tally_record *opening,
+                              struct shares_id *out)
+{
+    char name[META_NAME_SIZE];
+    struct slice value;
+    const enum status status = get(node, name_of_shares(opening->tally.date, name), &value);
+
+    *out = opening->shares;
+    if (value.size == SALT_SIZE + HASH_SIZE &&
+        memcmp(value.data, opening->salt, SALT_SIZE) == 0)
+        memcpy(out->hash, value.data + SALT_SIZE, HASH_SIZE);
+    return status == NOT_FOUND ? OK : status;
+}
+
 enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *out)
 {
     char name[META_NAME_SIZE];
@@ -250,8 +283,7 @@ enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *o
         read_chapters(opening.record.chapters, &out->day);
         if (!node->self->is_hq)
             out->day.result.shares = open_shares(node, date, opening.record.shares);
-        else if ((status = home_notes_shares(node, &opening.record, &out->day.result.shares)) !=
-                 OK)
+        else if ((status = get_shares(node, &opening.record, &out->day.result.shares)) != OK)
             return status;
     }
     read_groups(opening.record.groups, out);

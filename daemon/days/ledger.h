@@ -49,6 +49,9 @@ struct ledger_day {
 
 /* Read any date.  If HQ has published nothing about it, it has no purpose and no chapters. */
 enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *out) MUST_CHECK;
+/* HQ: Let other shares than those of the opening apply until the date is closed (R23.40). */
+enum status ledger_put_shares(struct node *node, const struct tally_record *opening,
+                              const struct shares_id *id) MUST_CHECK;
 /* Save the result that HQ's feed has for the date, unless one is already saved. */
 enum status ledger_keep_result(struct node *node, int32_t date) MUST_CHECK;
 /* HQ: Note that the date has another result than the saved one (second_result.h). */

@@ -10,6 +10,7 @@
 #include "daemon/control/days/doubts.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
+#include "daemon/days/home_rule.h"
 #include "daemon/days/homes.h"
 #include "daemon/days/shares.h"
 #include "daemon/governance/offices.h"
@@ -434,7 +435,7 @@ static void write_twice_counted(struct node *node, int32_t date, struct mp_write
     CLEANUP(listing_done) struct listing twice = { 0 };
 
     listing_init(&twice);
-    if (counting_walk(node, &counting, list_twice, &twice) == OK)
+    if (home_rule_walk(node, &counting, list_twice, &twice) == OK)
         listing_write(writer, "twice_counted", &twice);
 }
 
