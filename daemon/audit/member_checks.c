@@ -158,7 +158,7 @@ static void judge_number(struct node *node, struct audit_item suspect,
         items_index(node->audit, numbers, key, suspect.id);
 }
 
-/* A clock that was ahead leaves a time of change after the expiry date, which HQ can see too. */
+/* A clock that was ahead leaves a time of change after the expiry date, as HQ sees too. */
 static void judge_lapse(struct node *node, struct audit_item suspect,
                         const struct change *member, int32_t expires)
 {

@@ -65,7 +65,7 @@ enum status lapse_begin_day(struct node *node, int32_t date, bool provisional, c
 /* Undo a provisional lapse.  Later edits of the member's other fields stay. */
 enum status lapse_take_back(struct node *node, const struct provisional *lapse,
                             const char *who) MUST_CHECK;
-/* Let the daily job run again if a row that has come back in a recovery may have lapsed early. */
+/* Let the daily job run again if a row that a recovery brought back may have lapsed early. */
 enum status lapse_recover(struct node *node, const struct change *row) MUST_CHECK;
 /* Check whether a job is reading the members.  No member may be rewritten meanwhile, because
  * the row would move to the end of the feed, where the job misses it.  On a full disk, this is

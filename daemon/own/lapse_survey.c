@@ -19,7 +19,7 @@
 
 /* --- a member's end date ------------------------------------------------------------------ */
 
-/* Read the end date of a member with these values.  Returns false unless the member is active. */
+/* Read the end date in these values.  Returns false unless the member is active. */
 static bool read_expiry(enum record_type type, const struct slice values[TIERS_ALL],
                         int32_t *out_expires)
 {
