@@ -50,7 +50,7 @@ static struct slice result_in(struct slice value)
     return mp_read_bin(&reader, RECORD_SIZE_MAX);
 }
 
-/* A restored HQ may have replaced its key at an earlier head than the one that the result names. */
+/* A restored HQ may have replaced its key before the head that the result names. */
 static bool is_signed_by_hq(const struct node *node, struct slice envelope)
 {
     for (size_t i = 0; i < node->hq_keys->count; i++)
@@ -88,7 +88,7 @@ static enum status note(struct node *node, int32_t date)
     return ledger_note_second(node, date);
 }
 
-/* HQ's own feed has another result if it was fetched back after HQ had closed the date again. */
+/* HQ's own feed has another result if it was fetched back after the second closing. */
 static enum status search_feeds(struct node *node, const struct ledger_day *held)
 {
     if (!held->day.closed || ledger_second_s(node, held->day.result.terms.date) != 0)

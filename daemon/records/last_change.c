@@ -3,8 +3,8 @@
  *
  *   "changed.fr" -> days since 1970
  *
- * A summary has nine free bits.  They hold the date's remainder, which unlike an age stays exact
- * while the two clocks are on different sides of midnight. */
+ * A summary has nine free bits.  They hold the date's remainder, which unlike an age stays
+ * exact while the two clocks are on different sides of midnight. */
 #include "daemon/records/last_change.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/full.h"
@@ -81,7 +81,7 @@ void last_change_take(struct node *node, const char *code, uint64_t flags)
     const int32_t date = tomorrow - (tomorrow - (report - 1)) % CYCLE_DAYS;
     const int32_t stored = last_change_of(node, code);
 
-    /* A restored chapter reports the date of its backup, although its later changes are back. */
+    /* A restored chapter reports the date of its backup, although later changes are back. */
     if (date > stored || stored > tomorrow)
         (void)turn_check(node, last_change_put(node, code, date));
 }

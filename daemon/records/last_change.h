@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* last_change.h - Remember on which day a person or a list last changed a chapter's members.
  *
- * The gate notes this node's own date.  A chapter reports it in the flags of every summary to HQ
- * (R27.3), so it takes no sequence number and no message of its own.  HQ stores each chapter's
- * date.  "health" and the review of a count date show it. */
+ * The gate notes this node's own date.  A chapter reports it in the flags of every summary to
+ * HQ (R27.3), so it takes no sequence number and no message of its own.  HQ stores each
+ * chapter's date.  "health" and the review of a count date show it. */
 #ifndef CHAPTERD_RECORDS_LAST_CHANGE_H
 #define CHAPTERD_RECORDS_LAST_CHANGE_H
 

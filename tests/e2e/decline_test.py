@@ -35,7 +35,8 @@ def await_changes(f, **expected):
 
 
 def declines(day):
-    return {row["chapter"]: (*row["reasons"], *map(row["decline"].get, ("before", "now", "lost", "since")))
+    keys = "before", "now", "lost", "since"
+    return {row["chapter"]: (*row["reasons"], *map(row["decline"].get, keys))
             for row in day["review"]}
 
 

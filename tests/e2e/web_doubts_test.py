@@ -120,7 +120,8 @@ def test_a_secretary_has_stopped():
         await_changes(f, be="2032-02-02", ch=None, fr=BEGIN, lu="2032-01-10")
         with browser_of(f.hq) as browser:
             browser.open("day/" + MARCH)
-            browser.sees(".day-review tr", "fallen from \u206812\u2069 on \u2068Jan 1, 2032\u2069 to \u20680")
+            browser.sees(".day-review tr",
+                         "fallen from \u206812\u2069 on \u2068Jan 1, 2032\u2069 to \u20680")
             browser.sees(".day-review tr", "Last change by a person or a list: Dec 20, 2031")
             browser.sees(".day-review tr", "Many members have lapsed since")
             browser.open("chapters")

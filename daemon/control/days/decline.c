@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* decline.c - Compare each participant's count with those of the year before.
  *
- * The previous count alone is not enough.  Members who lapse in January are already missing from
- * the count of 1 February, which nobody looks at. */
+ * The previous count alone is not enough.  Members who lapse in January are already missing
+ * from the count of 1 February, which nobody looks at. */
 #include "daemon/control/days/decline.h"
 #include "daemon/days/homes.h"
 #include "daemon/days/ledger.h"
