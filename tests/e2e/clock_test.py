@@ -4,6 +4,7 @@
 The daily work first runs five seconds after a start, so each case waits for it at most once."""
 
 import os
+from concurrent.futures import ThreadPoolExecutor
 import signal
 
 from dated import Dated, seconds_of
@@ -128,6 +129,12 @@ def test_an_offline_chapter_waits_for_its_operator():
         fr.start()
         lu.start()
         equal(clock_alarms(fr), [])
+        # A renewal is refused before the client gives up, so it cannot be made unseen later.
+        member = fr.json("members", "list")[0]["id"]
+        with ThreadPoolExecutor() as pool:
+            renewal = pool.submit(refused, fr, ["members", "renew", member], "--until")
+            f.hurry_to(f.now() + 9)
+            renewal.result()
         check("chapterctl clock confirm" in alarm_with(f, fr, "confirmed")["remedy"], "no remedy")
         refused(lu, ["clock", "confirm", "2031-06-22"], "shows 2031-06-23")
         lu.ctl("clock", "confirm", "2031-06-23")

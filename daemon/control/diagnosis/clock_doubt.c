@@ -2,6 +2,7 @@
 /* clock_doubt.c - Put the verdict of records/today.c into words, with a remedy. */
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/diagnosis/finding.h"
+#include "daemon/control/request.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
@@ -9,11 +10,14 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 
 #include <stdlib.h>
 
 #define HOUR_S 3600
+#define WAIT_MS 8000
+#define RETRY_MS 100
 #define ROUND_MS 1800000 /* a hello states a clock only to a quarter of an hour */
 #define ZONE_MS_MAX (15 * HOUR_S * 1000)
 
@@ -144,4 +148,14 @@ bool clock_doubt_find(struct node *node, struct finding *out)
     if (today_doubt(node) != TODAY_TRUSTED)
         return by_doubt(node, out);
     return by_early_opening(node, out) || by_lone_dissent(node, out);
+}
+
+bool clock_doubt_parks(struct request *request)
+{
+    struct node *node = request->node;
+
+    if (!today_is_pending(node) || turn_now(node) >= request->arrived_ms + WAIT_MS)
+        return false;
+    request->due_ms = turn_now(node) + RETRY_MS;
+    return true;
 }

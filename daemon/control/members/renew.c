@@ -2,6 +2,7 @@
 /* renew.c - Handle "members.renew".  gate/membership.h computes the new expiry date and the
  * status.  This file looks the members up, and recognizes a repeated renewal in the history. */
 #include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/history/history_index.h"
 #include "daemon/control/imports/bulk.h"
 #include "daemon/control/members/consequences.h"
@@ -23,7 +24,6 @@
 #include <unistr.h>
 
 #define AMOUNT_SIZE_MAX 64
-#define CLOCK_RETRY_MS 100
 #define REPEAT_SECONDS DATE_SECONDS /* the same renewal within this time is a retry */
 
 struct renewal {
@@ -362,10 +362,8 @@ enum status control_members_renew(struct request *request, struct mp_writer *wri
         (status = read_ids(request, &renewals)) != OK ||
         (status = bulk_open(request, BULK_RENEW, SLICE_NONE, &bulk)) != OK)
         return status;
-    if (!ARGUMENT(request, date)->given && today_is_pending(request->node)) {
-        request->due_ms = turn_now(request->node) + CLOCK_RETRY_MS;
+    if (!ARGUMENT(request, date)->given && clock_doubt_parks(request))
         return AGAIN;
-    }
     if ((status = read_period(request, &renewals)) != OK ||
         (status = look_up_all(request, &renewals)) != OK ||
         (status = bulk_ids_open(request, &ids)) != OK)

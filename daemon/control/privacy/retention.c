@@ -28,7 +28,6 @@
 
 #define SURVEY_KEPT_MS 30000
 #define SURVEY_POLL_MS 20
-#define DATE_WAIT_MS 8000 /* for a peer to confirm the clock after a start */
 #define NUMBER_SIZE 24
 
 /* --- the survey --------------------------------------------------------------------------- */
@@ -129,11 +128,8 @@ static enum status need_date(struct request *request, int32_t *out_today)
 {
     if ((*out_today = today_trusted(request->node)) != 0)
         return OK;
-    if (today_is_pending(request->node) &&
-        turn_now(request->node) < request->arrived_ms + DATE_WAIT_MS) {
-        request->due_ms = turn_now(request->node) + SURVEY_POLL_MS;
+    if (clock_doubt_parks(request))
         return AGAIN;
-    }
     return request_error(request, REFUSED, CLOCK_DOUBT_REMEDY,
                          "the date is in doubt, because %s. No former member is erased until "
                          "the date is certain.",
