@@ -103,6 +103,18 @@ def test_a_secretary_has_stopped():
         equal(found["hq"], ("shrank", 3, 0, 3, "2033-01-01"))
 
 
+def test_the_grace_period_hides_nobody_who_loses_the_vote():
+    with Dated(begins=BEGIN + " 12:00") as f:
+        hq, fr = f.hq, f.join("fr")
+        hq.ctl("members", "year", "grace_days=30")
+        hq.ctl("days", "declare", "2032-01-10", "--for", "election")
+        hq.ctl("days", "declare", "2032-01-11", "--for", "election", "--paid-up")
+        load(f, fr, 6, "Marie", UNPAID["expires"])
+        go(f, "2032-01-11")
+        equal(declines(f.signed("2032-01-10")), {})
+        equal(declines(f.signed("2032-01-11")), {"fr": ("many-lapsed", 6, 6, 6, "2032-01-10")})
+
+
 def test_a_chapter_of_the_last_release():
     if not (former := former_programs()):
         return
@@ -118,4 +130,5 @@ def test_a_chapter_of_the_last_release():
 
 
 if __name__ == "__main__":
-    main(test_a_secretary_has_stopped, test_a_chapter_of_the_last_release)
+    main(test_a_secretary_has_stopped, test_the_grace_period_hides_nobody_who_loses_the_vote,
+         test_a_chapter_of_the_last_release)

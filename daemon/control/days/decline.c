@@ -26,6 +26,7 @@ struct size {
     /* The records whose renewals that node enters: HQ's own, or a chapter's unlinked ones. */
     uint64_t active, ended;
     uint32_t lapsed[KINDS];
+    uint32_t expired[KINDS]; /* in their grace period */
 };
 
 static uint32_t excess(uint64_t more, uint64_t less)
@@ -58,6 +59,9 @@ static enum status read_size(struct node *node, const struct day *day,
     for (int kind = 0; kind < KINDS; kind++) {
         out->members[kind] += (uint32_t)homes->moved[feed][kind];
         out->lapsed[kind] = unlinked(&entry.record, kind, MEMBER_LAPSED);
+        for (size_t i = 0; i < entry.record.claimed.count; i++)
+            out->expired[kind] +=
+                breakdown_line_part(&entry.record.claimed.lines[i], kind, HQ_LINK_NONE).expired;
         out->ended += (uint64_t)out->lapsed[kind] + unlinked(&entry.record, kind, MEMBER_LEFT);
     }
     return OK;
@@ -149,6 +153,9 @@ enum status decline_find(struct node *node, const struct day *day, struct declin
 
         out[i] = (struct decline){ .reason = DECLINE_NONE };
         status = read_size(node, day, &homes, day->tallies[i].code, &sizes[i]);
+        /* Those in their grace period lose as much on this date as if they had lapsed. */
+        for (int kind = 0; kind < KINDS && day->result.terms.paid_up; kind++)
+            sizes[i].lapsed[kind] += sizes[i].expired[kind];
         /* The members of a dissolved chapter are meant to leave it. */
         sizes[i].known &= place == NULL || place->entry.dissolved == 0;
     }
