@@ -172,7 +172,8 @@ void trail_checks_transfer(struct node *node, uint32_t feed, const struct change
         item = items_make(AUDIT_HANDOVER_STUCK, item.other_feed, transfer.id);
         item.other_feed = feed;
     }
-    item.miscounted = transfer.state == TRANSFER_RELEASED;
+    /* HQ counts a dissolved chapter's members meanwhile (R23.39). */
+    item.miscounted = transfer.state == TRANSFER_RELEASED && transfer.dissolved[0] == '\0';
     items_report(node->audit, item);
 }
 

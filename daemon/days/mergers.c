@@ -13,7 +13,8 @@
 struct following {
     struct node *node;
     const struct tally *other; /* the tally of the chapter that may have the members */
-    struct id_table known; /* the people in that tally -> ENTRY_EXPIRED, in the first byte */
+    struct id_table
+        known; /* the people in that tally -> 1 in the first byte if they are unpaid */
     struct tally_record *record;
 };
 
@@ -26,7 +27,8 @@ static enum status has_arrived(const struct following *following, struct trail_s
     return status == OK && seq > following->other->seq ? NOT_FOUND : status;
 }
 
-/* A person who was in both chapters counts at the receiver, unless they have paid only here. */
+/* A person who was in both chapters counts at the receiver, unless the date is for paid-up
+ * members and they have paid only here. */
 static bool is_known(const struct following *following, const struct counted_entry *entry)
 {
     for (const struct id_entry *same = NULL;
@@ -91,16 +93,16 @@ static enum status take_out(void *context, const struct counted_entry *entry)
     return status;
 }
 
-static enum status read_known(struct following *following, enum ledger_slot slot)
+static enum status read_known(struct following *following, enum ledger_slot slot, bool paid_up)
 {
     const struct counted_list list = counted_lists_get(following->node, following->other, slot);
     enum status status = OK;
 
     for (size_t i = 0; i < list.count && status == OK; i++) {
-        const uint8_t expired[ID_SIZE] = { list.entries[i].flags & ENTRY_EXPIRED };
+        const uint8_t unpaid[ID_SIZE] = { paid_up && (list.entries[i].flags & ENTRY_EXPIRED) };
 
         if (!sodium_is_zero(list.entries[i].person, ID_SIZE))
-            status = id_table_add(&following->known, list.entries[i].person, expired);
+            status = id_table_add(&following->known, list.entries[i].person, unpaid);
     }
     return status;
 }
@@ -123,7 +125,8 @@ static enum status follow_one(struct node *node, const struct day *day, size_t m
     if (status == OK)
         status = ledger_get(node, date, day->tallies[merger].code, LEDGER_HQ_DRAFT, &own);
     if (status == OK && strcmp(code, day->tallies[merger].into) == 0)
-        status = read_known(&following, by_hq ? LEDGER_HQ_DRAFT : LEDGER_FIRST);
+        status = read_known(&following, by_hq ? LEDGER_HQ_DRAFT : LEDGER_FIRST,
+                            day->result.terms.paid_up);
     if (status == OK)
         status = counted_lists_remove(node, &own.record.tally, take_out, &following, &changed);
     if (status == OK && changed)

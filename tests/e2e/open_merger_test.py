@@ -46,8 +46,8 @@ def test_each_member_counts_once():
         hq, fr, lu = f.hq, f.join("fr", listen=False), f.join("lu", listen=False)
         declare(hq)
         f.agree()
-        for name in ("Own", "Both"):
-            add(fr, name, country="FR")
+        add(fr, "Own", country="FR")
+        add(fr, "Both", expires="2031-07-10", country="FR")
         for name in ("Both", "Early", "Offline", "Late", "Never"):
             add(lu, name, country="DE" if name == "Offline" else "LU")
         add(lu, "Student", member_class="student", country="LU")
