@@ -38,12 +38,6 @@ bool authors_name_automatic(struct slice name)
            slice_is_text(name, HISTORY_BY_ANSWER) || authors_name_lapses(name);
 }
 
-bool authors_name_person(struct slice name)
-{
-    return name.size != 0 && !authors_name_automatic(name) &&
-           !slice_is_text(name, HISTORY_BY_HQ);
-}
-
 bool authors_name_reserved(struct slice name)
 {
     return authors_name_automatic(name) || slice_is_text(name, HISTORY_BY_HQ) ||

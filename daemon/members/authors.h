@@ -16,8 +16,6 @@ struct node;
 bool authors_name_lapses(struct slice name);
 /* Return true if the name stands for a job of the daemon rather than a person. */
 bool authors_name_automatic(struct slice name);
-/* Return true if the history's name stands for a person or for an imported list. */
-bool authors_name_person(struct slice name);
 /* Return true if the daemon itself uses this name.  Some of these names have a special meaning
  * in the history. */
 bool authors_name_reserved(struct slice name);

@@ -15,7 +15,8 @@ static enum status find_change(void *context, uint64_t, uint64_t time_s, struct 
     struct history_entry entry;
 
     if (!history_read(value, &entry) || !history_tells_of_member(&entry) ||
-        !authors_name_person(entry.who))
+        entry.who.size == 0 || authors_name_automatic(entry.who) ||
+        slice_is_text(entry.who, HISTORY_BY_HQ))
         return OK;
     *date = (int32_t)(time_s / DATE_SECONDS);
     return AGAIN;
