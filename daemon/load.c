@@ -113,8 +113,8 @@ static void forget_feed(struct node_feed *feed)
     feeds_end_building(feed);
 }
 
-/* The calendar and the roster come from all rows of HQ's feed.  If one of those is damaged, the node
- * goes on with what it has read before, so that it can report or repair the damage. */
+/* The calendar and the roster come from all rows of HQ's feed.  If one of those is damaged, the
+ * node goes on with what it has read before, so that it can report or repair the damage. */
 static enum status load_calendar(struct node *node, struct store_txn *txn, bool *keeps_hq)
 {
     const enum status status = calendar_load(node, txn);

@@ -17,6 +17,7 @@
 #include "daemon/sync/beats.h"
 #include "daemon/sync/serve.h"
 #include "daemon/trust/standing.h"
+#include "daemon/turn/damage.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -143,8 +144,9 @@ static bool diagnoses(const struct request *request)
     return false;
 }
 
-/* Run a diagnosis again after a failed read, which is known as damage by now.  If it fails again,
- * keep the reply.  The turn is still dropped, with anything that the handler has cached. */
+/* Run a diagnosis again after a failed read, which is known as damage by now.  If it fails
+ * again, keep the reply.  The turn is still dropped, with anything that the handler has
+ * cached. */
 static enum status handle_despite_damage(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;

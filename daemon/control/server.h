@@ -40,8 +40,8 @@ bool server_turn_signed(struct node *node);
 int64_t server_next_ms(const struct node *node);
 void server_drop_all(struct node *node);
 /* Handle a turn that was rolled back.  Its write requests get an error, and its read requests
- * are run again.  If a failed read is the cause, the request that made it gets the error, and the
- * other new writes are run again too. */
+ * are run again.  If a failed read is the cause, the request that made it gets the error, and
+ * the other new writes are run again too. */
 void server_fail_all(struct node *node, enum status status, bool by_read);
 /* Check whether the request may write now.  AGAIN means that the handler must park it. */
 enum status server_may_write(struct request *request) MUST_CHECK;

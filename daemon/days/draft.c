@@ -247,7 +247,8 @@ static enum status add_roll(struct node *node, struct tally_record *record)
     return status == MISMATCH ? OK : status;
 }
 
-/* The tally's figures come from the counters.  A row whose value does not parse is in no line. */
+/* The tally's figures come from the counters.  A row whose value does not parse is in no
+ * line. */
 static bool adds_up(const struct tally_record *record)
 {
     for (int kind = 0; kind < KINDS; kind++) {

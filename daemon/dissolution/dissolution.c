@@ -13,6 +13,7 @@
 #include "daemon/records/retained.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
+#include "daemon/turn/damage.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"

@@ -3,7 +3,8 @@
  *
  * The modules and control commands for those features call these functions.  They can read any
  * node's records, but write only this node's.  proto/members/typed_records.h defines the ids.
- * A failed read fails the turn (turn/turn.h), so a caller never acts on the "none" that it gets. */
+ * A failed read fails the turn (turn/turn.h), so a caller never acts on the "none" that it
+ * gets. */
 #ifndef CHAPTERD_OWN_TYPED_RECORDS_H
 #define CHAPTERD_OWN_TYPED_RECORDS_H
 
@@ -30,7 +31,8 @@ bool typed_records_none(struct node *node, uint32_t feed, enum record_type type)
 /* Read one record of any type, including members.  Returns NOT_FOUND if there is none. */
 enum status typed_records_read(struct node *node, uint32_t feed, enum record_type type,
                                const uint8_t id[ID_SIZE], struct change *out_record) MUST_CHECK;
-/* Do the same as typed_records_read(), but return false if there is none or the turn has failed. */
+/* Do the same as typed_records_read(), but return false if there is none or the turn has
+ * failed. */
 bool typed_records_get(struct node *node, uint32_t feed, enum record_type type,
                        const uint8_t id[ID_SIZE], struct change *out_record);
 /* Get the values of all tiers of one of this chapter's members, in the same way. */

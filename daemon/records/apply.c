@@ -15,6 +15,7 @@
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
 #include "daemon/trust/signing.h"
+#include "daemon/turn/damage.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"

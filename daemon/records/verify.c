@@ -4,6 +4,7 @@
 #include "daemon/records/verify.h"
 #include "daemon/records/recount.h"
 #include "daemon/turn/commit.h"
+#include "daemon/turn/damage.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"

@@ -12,7 +12,8 @@
 
 #define PAUSE_MS_MIN 1000
 #define PAUSE_MS_MAX 32000
-/* A step that has not failed again by then counts as working.  A job waits twice JOB_PAUSE_MS. */
+/* A step that has not failed again by then counts as working.  A job waits twice
+ * JOB_PAUSE_MS. */
 #define RETRY_WITHIN_MS 25000
 
 /* --- pausing steps ------------------------------------------------------------------------ */

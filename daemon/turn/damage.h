@@ -7,38 +7,12 @@
 #ifndef CHAPTERD_TURN_DAMAGE_H
 #define CHAPTERD_TURN_DAMAGE_H
 
-#include "chapterd/status.h"
-
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 
 struct node;
 
-#define DAMAGE_STEPS_MAX 64 /* more than node_turn() has */
-#define DAMAGE_JOBS "jobs"  /* the step that runs jobs; only the job that fails is paused */
-
-struct paused_step {
-    const char *name;
-    int64_t pause_ms; /* doubles while the step keeps failing */
-    int64_t until_ms;
-};
-
-struct turn_damage {
-    const char *step; /* the one that is running; NULL between steps */
-    bool is_taken;    /* the running code handles failed reads itself */
-    unsigned failed_reads;
-    /* The first failed read that damage_settle() has not seen yet. */
-    enum status status;
-    uint32_t generation;
-    /* The step in which a failed read has failed this turn. */
-    bool has_failed_turn;
-    const char *failed_step;
-    /* Damage that no fetch repairs.  It counts until the next start. */
-    bool is_local;
-    struct paused_step paused[DAMAGE_STEPS_MAX];
-    size_t paused_count;
-};
+#define DAMAGE_JOBS "jobs" /* the step that runs jobs; only the job that fails is paused */
 
 /* Begin a step of the event loop.  Return false if the step is paused, or if a read has already
  * failed this turn.  `name` must be a literal. */

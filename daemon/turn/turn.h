@@ -6,15 +6,15 @@
  * turn_send(). node.c sends the messages after the commit. If a write fails, node.c rolls the
  * transaction back and drops the messages.
  *
- * A read that fails with anything but NOT_FOUND fails the turn too, whatever its caller does with
- * the status. Nothing that was derived from it is stored, signed or sent. damage.h says what follows. */
+ * A read that fails with anything but NOT_FOUND fails the turn too, whatever its caller does
+ * with the status. Nothing that was derived from it is stored, signed or sent. damage.h says
+ * what follows. */
 #ifndef CHAPTERD_TURN_TURN_H
 #define CHAPTERD_TURN_TURN_H
 
 #include "chapterd/control.h"
 #include "daemon/io/store.h"
 #include "daemon/io/transport.h"
-#include "daemon/turn/damage.h"
 
 struct id_set;
 struct node;
@@ -37,6 +37,31 @@ struct outgoing {
     char topic[CODE_SIZE];
     size_t size;
     uint8_t *bytes;
+};
+
+#define DAMAGE_STEPS_MAX 64 /* more than node_turn() has */
+
+struct paused_step {
+    const char *name;
+    int64_t pause_ms; /* doubles while the step keeps failing */
+    int64_t until_ms;
+};
+
+/* The failed reads, on which damage.h acts. */
+struct turn_damage {
+    const char *step; /* the one that is running; NULL between steps */
+    bool is_taken;    /* the running code handles failed reads itself */
+    unsigned failed_reads;
+    /* The first failed read that damage_settle() has not seen yet. */
+    enum status status;
+    uint32_t generation;
+    /* The step in which a failed read has failed this turn. */
+    bool has_failed_turn;
+    const char *failed_step;
+    /* Damage that no fetch repairs.  It counts until the next start. */
+    bool is_local;
+    struct paused_step paused[DAMAGE_STEPS_MAX];
+    size_t paused_count;
 };
 
 struct turn {
@@ -80,7 +105,8 @@ struct store_txn *turn_write(struct node *node);
 /* Mark the turn as failed if status is not OK, keeping the first error. Return status. */
 enum status turn_check(struct node *node, enum status status);
 /* Take failed reads until turn_end_taking(), so that they do not fail the turn. They are still
- * reported. This is only for code that finds or repairs damage, or that refuses on any failure. */
+ * reported. This is only for code that finds or repairs damage, or that refuses on any
+ * failure. */
 void turn_begin_taking(struct node *node);
 void turn_end_taking(struct node *node);
 /* Queue a copy of the bytes, to be sent after the commit. */

@@ -3,7 +3,8 @@
  *
  * The stubs have no peers, publish nothing and never wait.  A fixture defines struct transport
  * and the variable `fake` before it includes this header.  It then defines transport_receive()
- * and transport_send().  A fixture with peers defines FAKE_HAS_PEERS and the first group too. */
+ * and transport_send().  A fixture with peers defines FAKE_HAS_PEERS and the first group
+ * too. */
 #ifndef CHAPTERD_FAKE_TRANSPORT_H
 #define CHAPTERD_FAKE_TRANSPORT_H
 

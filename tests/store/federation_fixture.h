@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* federation_fixture.h - Run HQ and two chapters inside a test, with real stores.
  *
- * The network loses nothing, the test controls the clocks, and a node that stops is started again.
- * Include this header first, and only once per program. */
+ * The network loses nothing, the test controls the clocks, and a node that stops is started
+ * again. Include this header first, and only once per program. */
 #ifndef CHAPTERD_FEDERATION_FIXTURE_H
 #define CHAPTERD_FEDERATION_FIXTURE_H
 
@@ -14,6 +14,7 @@
 #include "daemon/node.h"
 #include "daemon/program/membership.h"
 #include "daemon/turn/config.h"
+#include "daemon/turn/damage.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"

@@ -6,7 +6,8 @@
  *
  *   store_read_faults [RUNS [SEED]]
  *
- * Each of the RUNS fails one read, and they are spread evenly.  With enough, each read is tried. */
+ * Each of the RUNS fails one read, and they are spread evenly.  With enough, each read is
+ * tried. */
 #include "tests/store/federation_fixture.h"
 
 #include "daemon/days/ledger.h"
@@ -99,7 +100,8 @@ static void end_pauses(struct node *node)
 static char answers[ANSWERS_MAX][TEXT_MAX]; /* of the run without faults */
 static size_t answer_count;
 
-/* These depend on chance, or on how changes were grouped into turns.  Times are left out too. */
+/* These depend on chance, or on how changes were grouped into turns.  Times are left out
+ * too. */
 static bool may_differ(struct slice key)
 {
     static const char *const keys[] = { "roll", "seq", "updated" };

@@ -13,6 +13,7 @@
 #include "daemon/control/values.h"
 #include "daemon/sync/hello.h"
 #include "daemon/sync/patience.h"
+#include "daemon/turn/damage.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"

@@ -13,7 +13,8 @@ struct slice row_key(uint8_t buffer[ROW_KEY_SIZE], uint32_t generation, uint64_t
  * are damaged. */
 bool row_decode(struct slice key, struct slice value, struct change *out_row) MUST_CHECK;
 /* Remove tiers from the row at (generation, seq) and from the index. The row must hold them.
- * If the index is damaged or does not lead to this row, change nothing and clear *out_indexed. */
+ * If the index is damaged or does not lead to this row, change nothing and clear
+ * *out_indexed. */
 enum status row_drop_if_indexed(struct store_txn *txn, uint32_t generation, uint64_t seq,
                                 unsigned tiers, const uint8_t id[ID_SIZE],
                                 bool *out_indexed) MUST_CHECK;
