@@ -62,6 +62,11 @@ def funding(screen, society, income):
     screen.tell("HQ recorded its income. Chapters see the sources, but not the amounts.")
 
 
+def shared_health(node):
+    """Only HQ knows when the other chapters were last changed."""
+    return [{**row, "last_change": None} for row in node.json("health")]
+
+
 def health(screen, society):
     screen.heading("Which chapters are at risk")
     lu = society.nodes["lu"]
@@ -69,7 +74,7 @@ def health(screen, society):
     run_shown(screen, lu, "health", "lu")
     own = lu.json("health", "lu")[0]
     check(own["state"] == "at-risk" and "treasurer" in own["rules"][1]["remedy"], str(own))
-    check(lu.json("health") == society.hq.json("health"),
+    check(shared_health(lu) == shared_health(society.hq),
           "Luxembourg and HQ show different health reports.")
     screen.say("Luxembourg is at risk because it has no treasurer. It sees the same report as HQ.")
     screen.tell("HQ's health report flags Luxembourg, which has no treasurer.")

@@ -73,6 +73,13 @@ def corrected(answer):
     return {**answer, "review": [row for row in rows if row["reasons"] or row["undated"]]}
 
 
+def each_voter_once(answer):
+    """Up to 1.9.0, the first quorum counted a person in each of their chapters."""
+    if not isinstance(answer, dict) or "quorum" not in answer or not answer.get("listed"):
+        return answer
+    return {**answer, **{key: answer["listed"][key] for key in ("voters", "quorum")}}
+
+
 def without_alias(member):
     """Version 1.9.0 showed a mirror's mark under two names."""
     return {key: value for key, value in member.items()
@@ -91,7 +98,7 @@ def each_member(change, words, answer):
 
 def check_answers(f, answers):
     for code, words, old in answers:
-        old = each_member(without_alias, words, corrected(old))
+        old = each_member(without_alias, words, each_voter_once(corrected(old)))
         new = answer_to(f.nodes[code], words)
         if f.folder in WITHOUT_LAYERS:
             old = each_member(rewritten, words, old)
