@@ -254,15 +254,16 @@ def compare_figures(what, row, variants, **selection):
 
 
 def compare_tallies(w, count, terms, day):
-    signed = count.as_signed(terms)
     equal("tallies of %s" % count.date, {row["chapter"] for row in day["chapters"]}, set(count.ids))
     for row in day["chapters"]:
-        compare_figures("tally for %s" % count.date, row, signed, office=row["chapter"])
+        compare_figures("tally for %s" % count.date, row, count.as_signed(None),
+                        office=row["chapter"])  # these go by each record's own end date
     if w.classes:
         equal("classes without figures for %s" % count.date,
               {m.member_class for m in count.members} - {r["class"] for r in day["classes"]}, set())
         for row in day["classes"]:
-            compare_figures("class for %s" % count.date, row, signed, member_class=row["class"])
+            compare_figures("class for %s" % count.date, row, count.as_signed(terms),
+                            member_class=row["class"])
 
 
 def compare_closed_total(w, count):
