@@ -4,12 +4,24 @@
 
 #include "client/base/interrupt.h"
 #include "client/base/sorter.h"
+#include "client/output/json.h"
+#include "proto/members/death.h"
 #include "proto/members/person.h"
 #include "proto/record.h"
 
 /* The member with the lowest rank decides for the address.  RANK_VETO is an unsubscription
- * whose member is not visited.  The members of a revoked chapter rank from RANK_REVOKED on. */
-enum rank { RANK_VETO, RANK_NO_MAIL, RANK_ACTIVE, RANK_INACTIVE, RANK_LEFT, RANK_REVOKED };
+ * whose member is not visited, and RANK_SURVIVOR is a living member who is not.  The members of
+ * a revoked chapter rank from RANK_REVOKED on. */
+enum rank {
+    RANK_VETO,
+    RANK_NO_MAIL,
+    RANK_ACTIVE,
+    RANK_INACTIVE,
+    RANK_SURVIVOR,
+    RANK_DECEASED,
+    RANK_LEFT,
+    RANK_REVOKED
+};
 
 struct scan {
     struct session *session;
@@ -21,6 +33,7 @@ struct scan {
     void *context;
     struct mailbox_counts *counts;
     struct spool members;
+    struct selection deceased;
     struct sorter *by_address; /* the address's key, the rank, and the place in members */
     struct sorter *chosen;     /* places in members */
 };
@@ -36,6 +49,8 @@ static enum rank rank_of(const struct scan *scan, struct slice member)
 
     if (scan->choice != MAILBOXES_MEMBERSHIP && mailboxes_wants_no_mail(member))
         return RANK_NO_MAIL;
+    if (death_stands(own_field(member, "status"), own_field(member, DEATH_FIELD)))
+        return RANK_DECEASED;
     if (status == MEMBER_LEFT)
         return RANK_LEFT;
     return status == MEMBER_ACTIVE ? RANK_ACTIVE : RANK_INACTIVE;
@@ -62,21 +77,71 @@ static enum exit_code take_member(void *context, struct slice member)
     record.value = scan->members.size;
     if ((status = spool_add_item(&scan->members, member)) == OK)
         status = sorter_add(scan->by_address, record);
+    if (status != OK)
+        return stable_scan_report(scan->session, status);
+    return record.low == RANK_DECEASED ? selection_add(scan->session, member, &scan->deceased)
+                                       : EXIT_OK;
+}
+
+/* Note the address of a member who is not visited. */
+static enum exit_code note_address(struct scan *scan, struct slice address, enum rank rank)
+{
+    struct sort_record record = { .low = rank };
+    enum status status;
+
+    if (address.size == 0)
+        return EXIT_OK;
+    status = person_address_key(address, &record.high) ? sorter_add(scan->by_address, record)
+                                                       : NO_MEMORY;
     return status == OK ? EXIT_OK : stable_scan_report(scan->session, status);
 }
 
 static enum exit_code take_veto(void *context, struct slice member)
 {
-    struct scan *scan = context;
-    const struct slice address = own_field(member, "email");
-    struct sort_record record = { .low = RANK_VETO };
-    enum status status;
+    return mailboxes_wants_no_mail(member)
+               ? note_address(context, own_field(member, "email"), RANK_VETO)
+               : EXIT_OK;
+}
 
-    if (address.size == 0 || !mailboxes_wants_no_mail(member))
+static enum exit_code take_survivor(void *context, struct slice member)
+{
+    const enum rank rank = rank_of(context, member);
+
+    return rank == RANK_ACTIVE || rank == RANK_INACTIVE
+               ? note_address(context, own_field(member, "email"), RANK_SURVIVOR)
+               : EXIT_OK;
+}
+
+/* Only an incoming transfer that has not finished has fields. */
+static enum exit_code take_arriving(struct scan *scan)
+{
+    json_auto_t *args = json_object();
+    CLEANUP(pages_done) struct pages pages = pages_of(scan->session, "transfers.list", args);
+    enum exit_code exit_code = EXIT_OK;
+
+    while (exit_code == EXIT_OK && pages_next(&pages)) {
+        const json_t *transfers = json_object_get(pages.reply, "transfers");
+
+        JSON_FOR_EACH (transfer, transfers) {
+            const json_t *fields = json_object_get(transfer, "fields");
+
+            if (exit_code == EXIT_OK && !json_has_text(fields, "status", "left") &&
+                !mail_is_refused(slice_of_text(json_text(fields, "mail"))))
+                exit_code = note_address(scan, slice_of_text(json_text(fields, "email")),
+                                         RANK_SURVIVOR);
+        }
+    }
+    return exit_code != EXIT_OK ? exit_code : pages.code;
+}
+
+static enum exit_code take_survivors(struct scan *scan)
+{
+    if (scan->deceased.count == 0 || scan->choice == MAILBOXES_MEMBERSHIP)
         return EXIT_OK;
-    status = person_address_key(address, &record.high) ? sorter_add(scan->by_address, record)
-                                                       : NO_MEMORY;
-    return status == OK ? EXIT_OK : stable_scan_report(scan->session, status);
+    const enum exit_code exit_code =
+        selection_visit_sharing(&scan->deceased, take_survivor, scan);
+
+    return exit_code == EXIT_OK ? take_arriving(scan) : exit_code;
 }
 
 /* Return the counter for the members of an address that gets no mail, or NULL if it does. */
@@ -86,7 +151,7 @@ static uint64_t *reason_of(struct mailbox_counts *counts, uint64_t rank)
         return &counts->opted_out;
     if (rank >= RANK_REVOKED)
         return &counts->revoked;
-    return rank == RANK_LEFT ? &counts->resigned : NULL;
+    return rank >= RANK_DECEASED ? &counts->resigned : NULL;
 }
 
 /* Count the member at this place, whose address gets no mail. */
@@ -106,13 +171,18 @@ static enum status choose(struct scan *scan)
     const bool subscribed = scan->choice != MAILBOXES_UNSUBSCRIBED;
     struct mailbox_counts *const counts = scan->counts;
     struct sort_record record;
-    uint64_t address = 0; /* no key is 0 */
+    uint64_t address = 0;  /* no key is 0 */
+    uint64_t survivor = 0; /* the latest address that has one */
     uint64_t *reason = NULL;
     bool has_member = false;
     enum status status;
 
     ASSERT(counts != NULL);
     while ((status = sorter_next(scan->by_address, &record)) == OK) {
+        if (record.low == RANK_SURVIVOR) {
+            survivor = record.high;
+            continue;
+        }
         if (record.high != address) {
             address = record.high;
             reason = reason_of(counts, record.low);
@@ -127,6 +197,8 @@ static enum status choose(struct scan *scan)
             continue;
         }
         has_member = true;
+        if (reason == &counts->resigned && record.low == RANK_DECEASED && survivor == address)
+            continue;
         counts->unsubscribed += reason != NULL;
         if ((reason == NULL) == subscribed &&
             (status =
@@ -173,11 +245,13 @@ static enum exit_code run(struct scan *scan)
     if (sorter_new(SORTER_MEMORY, &scan->by_address) != OK ||
         sorter_new(SORTER_MEMORY, &scan->chosen) != OK)
         exit_code = stable_scan_report(scan->session, NO_MEMORY);
-    else if ((exit_code = take_all(scan)) == EXIT_OK)
+    else if ((exit_code = take_all(scan)) == EXIT_OK &&
+             (exit_code = take_survivors(scan)) == EXIT_OK)
         exit_code = visit_chosen(scan);
     sorter_free(&scan->by_address);
     sorter_free(&scan->chosen);
     spool_done(&scan->members);
+    selection_done(&scan->deceased);
     return exit_code;
 }
 

@@ -2,7 +2,10 @@
 /* mailboxes.h - Visit one member for each e-mail address, for a newsletter service.
  *
  * Such a service knows addresses, not people.  An address gets no mail if any member who uses
- * it has mail=no, if all of them have left, or if HQ has revoked their chapter. */
+ * it has mail=no, if all of them have left, or if HQ has revoked their chapter.
+ *
+ * A death is no unsubscription.  If a living member of another chapter uses the address, or one
+ * who is on their way to this chapter, the address is in neither list. */
 #ifndef CHAPTERCTL_MAILBOXES_H
 #define CHAPTERCTL_MAILBOXES_H
 
@@ -18,8 +21,8 @@ enum mailbox_choice {
 struct mailbox_counts {
     uint64_t without_address; /* members */
     uint64_t sharing;         /* members whose address is visited for another member */
-    uint64_t unsubscribed;    /* addresses that get no mail */
-    /* The members who have those addresses, by reason. */
+    uint64_t unsubscribed;    /* addresses that are to be unsubscribed */
+    /* The members whose addresses get no mail, by reason. */
     uint64_t opted_out, resigned, revoked;
 };
 

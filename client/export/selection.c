@@ -150,16 +150,28 @@ static enum exit_code write_address(void *context, struct slice member)
     return EXIT_OK;
 }
 
+enum exit_code selection_add(struct session *session, struct slice member,
+                             struct selection *selection)
+{
+    const enum status status = spool_add_item(&selection->members, member);
+
+    selection->session = session;
+    selection->count++;
+    return status == OK ? EXIT_OK : stable_scan_report(session, status);
+}
+
 /* The daemon can search for a short list of addresses.  Otherwise all members are read. */
 enum exit_code selection_visit_sharing(struct selection *selection, own_visit *visit,
                                        void *context)
 {
     CLEANUP(mp_writer_done) struct mp_writer like = { 0 };
     bool searches = selection->count <= CONTROL_LIKE_MAX;
-    enum exit_code exit_code = EXIT_OK;
+    enum exit_code exit_code = selection->chapters == NULL ? read_chapters(selection) : EXIT_OK;
     const char *code;
     json_t *revoked;
 
+    if (exit_code != EXIT_OK)
+        return exit_code;
     mp_writer_init_heap(&like, CONTROL_SIZE_MAX);
     if (searches) {
         mp_write_map(&like, 1);

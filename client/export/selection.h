@@ -23,6 +23,9 @@ struct selection {
  * failure.  Call selection_done() in any case. */
 enum exit_code selection_read(struct session *session, const json_t *ids,
                               struct selection *selection) MUST_CHECK;
+/* Add a member who has been read in another way.  This is for selection_visit_sharing(). */
+enum exit_code selection_add(struct session *session, struct slice member,
+                             struct selection *selection) MUST_CHECK;
 void selection_done(struct selection *selection);
 /* Visit the members in the order of the ids. */
 enum exit_code selection_visit(struct selection *selection, own_visit *visit,

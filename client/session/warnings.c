@@ -11,9 +11,15 @@
 #include "proto/fields.h"
 #include "proto/members/application.h"
 #include "proto/members/classes.h"
+#include "proto/members/death.h"
 #include "proto/members/link_rule.h"
 #include "proto/members/person.h"
 #include "proto/record.h"
+
+static bool is_standard(const char *name)
+{
+    return words_contain(FIELDS_ALL "id " DEATH_FIELD, name);
+}
 
 void warnings_report_unknown(const struct options *options, const json_t *fields,
                              const char *consequence)
@@ -27,7 +33,7 @@ void warnings_report_unknown(const struct options *options, const json_t *fields
     {
         struct suggestion suggestion = words_suggest(name);
 
-        if (words_contain(FIELDS_ALL "id", name))
+        if (is_standard(name))
             continue;
         for (size_t i = 0; i < count; i++)
             words_offer(&suggestion, rules[i].name);
@@ -58,7 +64,7 @@ void warnings_report_fields(struct session *session, const struct options *optio
 
     json_object_foreach(fields, name, value)
     {
-        if (who_sees == NULL && id[0] != '\0' && !words_contain(FIELDS_ALL "id", name))
+        if (who_sees == NULL && id[0] != '\0' && !is_standard(name))
             who_sees = session_look_up(session, "members.who_sees", "id", id);
         if (!is_shared(who_sees, name))
             (void)json_object_set(private, name, value);

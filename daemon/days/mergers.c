@@ -2,19 +2,21 @@
 /* mergers.c - Compare a dissolved chapter's counted list with another chapter's arrivals. */
 #include "daemon/days/mergers.h"
 #include "daemon/days/counted_lists.h"
+#include "daemon/days/deceased.h"
 #include "daemon/days/stand_in.h"
 #include "daemon/gate/trail.h"
 #include "daemon/own/id_table.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
+#include "proto/base/date.h"
 
 #include <sodium.h>
 
 struct following {
     struct node *node;
     const struct tally *other; /* the tally of the chapter that may have the members */
-    struct id_table
-        known; /* the people in that tally -> 1 in the first byte if they are unpaid */
+    struct id_table known;     /* the people in that tally -> 1 in the first byte if unpaid */
+    struct deceased deceased;  /* those whom that chapter had recorded as dead */
     struct tally_record *record;
 };
 
@@ -28,9 +30,12 @@ static enum status has_arrived(const struct following *following, struct trail_s
 }
 
 /* A person who was in both chapters counts at the receiver, unless the date is for paid-up
- * members and they have paid only here. */
+ * members and they have paid only here.  If the receiver knew of their death, nobody counts
+ * them. */
 static bool is_known(const struct following *following, const struct counted_entry *entry)
 {
+    if (deceased_has_person(&following->deceased, entry->person, NO_PEER))
+        return true;
     for (const struct id_entry *same = NULL;
          (same = id_table_next(&following->known, entry->person, same)) != NULL;)
         if (same->id[0] == 0 || (entry->flags & ENTRY_EXPIRED))
@@ -96,7 +101,10 @@ static enum status take_out(void *context, const struct counted_entry *entry)
 static enum status read_known(struct following *following, enum ledger_slot slot, bool paid_up)
 {
     const struct counted_list list = counted_lists_get(following->node, following->other, slot);
-    enum status status = OK;
+    const uint32_t feed = feeds_find(following->node, following->other->code);
+    const uint64_t begun_s = (uint64_t)date_midnight(following->other->date);
+    enum status status =
+        deceased_gather_feed(following->node, feed, begun_s, &following->deceased);
 
     for (size_t i = 0; i < list.count && status == OK; i++) {
         const uint8_t unpaid[ID_SIZE] = { paid_up && (list.entries[i].flags & ENTRY_EXPIRED) };
@@ -132,6 +140,7 @@ static enum status follow_one(struct node *node, const struct day *day, size_t m
     if (status == OK && changed)
         status = stand_in_put(node, &own.record);
     id_table_done(&following.known);
+    deceased_done(&following.deceased);
     return status == NOT_FOUND ? OK : status;
 }
 

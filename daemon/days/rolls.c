@@ -11,6 +11,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/io/store.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"

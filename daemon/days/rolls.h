@@ -14,7 +14,6 @@
 struct node;
 struct store_txn;
 
-#define ROLL_KEPT_DAYS 400
 #define ROLL_MARK_SIZE 7
 #define ROLL_BLOCK 256 /* places stored together; a power of two, so they form a subtree */
 

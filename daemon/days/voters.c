@@ -2,6 +2,7 @@
 /* voters.c - Number the voters, and find those whom an earlier entry already stands for. */
 #include "daemon/days/voters.h"
 #include "daemon/days/counted_lists.h"
+#include "daemon/days/deceased.h"
 #include "daemon/gate/link_facts.h"
 #include "daemon/gate/member_index.h"
 #include "daemon/own/history.h"
@@ -74,6 +75,21 @@ static enum status note_death_at_hq(struct node *node, const uint8_t hq_id[ID_SI
     return status == NOT_FOUND ? OK : status;
 }
 
+/* Look for a death that the voter's present record, if there is one, does not show. */
+static bool has_died_elsewhere(const struct deceased *deceased,
+                               const struct counted_entry *entry, uint32_t feed,
+                               const struct slice values[TIERS_ALL])
+{
+    uint8_t present[ID_SIZE];
+
+    if (feed == NO_PEER && deceased_has_removed(deceased, entry->id))
+        return true;
+    if (deceased_has_person(deceased, entry->person, feed))
+        return true;
+    return deceased->persons.count != 0 && member_index_key(BY_HASH, values, present) &&
+           deceased_has_person(deceased, present, feed);
+}
+
 /* Get the id of a person, which is that of HQ's record if there is one.  Return true if so. */
 static bool read_person_id(const struct change *record, uint8_t out[ID_SIZE])
 {
@@ -87,7 +103,8 @@ static bool read_person_id(const struct change *record, uint8_t out[ID_SIZE])
  * merged or linked since. */
 static enum status add_voter(struct node *node, uint32_t feed,
                              const struct counted_entry *entry, size_t home,
-                             struct voters_chapter *chapter, struct voters *out)
+                             const struct deceased *deceased, struct voters_chapter *chapter,
+                             struct voters *out)
 {
     union {
         size_t index;
@@ -122,7 +139,8 @@ static enum status add_voter(struct node *node, uint32_t feed,
     if (fate == ENTRY_IS_REMOVED)
         voter->feed = NO_PEER;
     memcpy(voter->id, record.id, ID_SIZE);
-    voter->has_died = fate == ENTRY_IS_PRESENT && death_is_in(values);
+    voter->has_died = (fate == ENTRY_IS_PRESENT && death_is_in(values)) ||
+                      has_died_elsewhere(deceased, entry, voter->feed, values);
     if (read_person_id(&record, keys[0])) {
         follow_ended_link(node, &record, keys[0], voter);
         if ((status = note_death_at_hq(node, keys[0], voter)) != OK)
@@ -223,9 +241,12 @@ static uint64_t count_signed(const struct day_terms *terms, const struct tally_r
 enum status voters_list(struct node *node, const struct day *day, struct voters *out)
 {
     const struct day_terms *terms = &day->result.terms;
+    CLEANUP(deceased_done) struct deceased deceased = {};
     bool has_removed = false;
-    enum status status;
+    enum status status = deceased_gather(node, terms->date, &deceased);
 
+    if (status != OK)
+        return status;
     out->hq = ledger_index_of(day, "hq");
     for (size_t i = 0; i < day->result.count; i++) {
         const uint32_t feed = feeds_find(node, day->tallies[i].code);
@@ -254,8 +275,9 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
         for (size_t at = 0; at < list.count && !lacks_dates; at++) {
             chapter->uncertain += (list.entries[at].flags & ENTRY_UNCERTAIN) != 0;
             if ((list.entries[at].flags & ENTRY_VOTES) &&
-                (status = add_voter(node, feed, &list.entries[at],
-                                    home_of(node, day, i, list, at), chapter, out)) != OK)
+                (status =
+                     add_voter(node, feed, &list.entries[at], home_of(node, day, i, list, at),
+                               &deceased, chapter, out)) != OK)
                 return status;
         }
     }

@@ -6,6 +6,7 @@
  * erasures that were complete when it began.  All later ones share the next compaction. */
 #include "daemon/erasure/purge.h"
 #include "daemon/days/counted_lists.h"
+#include "daemon/days/deceased.h"
 #include "daemon/erasure/confirmations.h"
 #include "daemon/io/store/compact.h"
 #include "daemon/own/horizon.h"
@@ -273,7 +274,7 @@ static bool forget_counted(struct node *node)
              next_confirmation(node, &node->turn->txn, feed, &next) == OK) &&
             turn_check(node, counted_lists_forget_erased(node, feed)) != OK)
             return false;
-    return true;
+    return !node->self->is_hq || turn_check(node, deceased_forget_erased(node)) == OK;
 }
 
 void purge_prepare(struct node *node)

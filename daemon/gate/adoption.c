@@ -34,7 +34,7 @@ static void load(struct node *node, struct adoption *adoption)
 /* --- one id ------------------------------------------------------------------------------- */
 
 static enum status check_ending(struct node *node, uint32_t feed, const struct trail_stop *stop,
-                                struct adoption_verdict *verdict)
+                                bool imported, struct adoption_verdict *verdict)
 {
     struct trail_stop later;
     struct slice value;
@@ -43,18 +43,19 @@ static enum status check_ending(struct node *node, uint32_t feed, const struct t
                              : erased_record(node, feed, stop->member, &value);
 
     if (status == OK)
-        (void)snprintf(
-            verdict->refusal, sizeof verdict->refusal,
-            "this member was erased and is not added again. Delete the row. A person "
-            "who rejoins gets a new id");
+        (void)snprintf(verdict->refusal, sizeof verdict->refusal,
+                       "this member was erased and is not added again. %sA person "
+                       "who rejoins gets a new id",
+                       imported ? "Delete the row. " : "");
     else if (status == NOT_FOUND &&
              (status = trail_follow(node, RECORD_DEPARTURE, stop, &later)) == OK &&
              (strcmp(later.chapter, node->self->code) != 0 ||
               memcmp(later.member, stop->member, ID_SIZE) != 0))
         (void)snprintf(verdict->refusal, sizeof verdict->refusal,
-                       "this member was already transferred to chapter %s. Delete the row, or "
-                       "ask that chapter to transfer them to you",
-                       later.chapter);
+                       "this member was already transferred to chapter %s. %s", later.chapter,
+                       imported
+                           ? "Delete the row, or ask that chapter to transfer them to you"
+                           : "Ask that chapter to make the change, or to transfer them to you");
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -71,7 +72,8 @@ static size_t count_arrivals(struct node *node, struct trail_stop stop)
 /* If several revoked chapters have the member, the one that took the member in last is chosen.
  * Its arrival leads to the others. */
 static enum status check_feed(struct node *node, const struct adoption *adoption, uint32_t feed,
-                              const uint8_t id[ID_SIZE], struct adoption_verdict *verdict)
+                              const uint8_t id[ID_SIZE], bool imported,
+                              struct adoption_verdict *verdict)
 {
     const struct replica_feed *replica = &node->feeds->list[feed]->replica;
     struct trail_stop stop = trail_here(node, id);
@@ -88,10 +90,11 @@ static enum status check_feed(struct node *node, const struct adoption *adoption
         memcpy(verdict->from, stop.chapter, CODE_SIZE);
     if (status != OK && status != NOT_FOUND)
         return status;
-    return adoption->has_endings[feed] ? check_ending(node, feed, &stop, verdict) : OK;
+    return adoption->has_endings[feed] ? check_ending(node, feed, &stop, imported, verdict)
+                                       : OK;
 }
 
-static enum status check_offers(struct node *node, const uint8_t id[ID_SIZE],
+static enum status check_offers(struct node *node, const uint8_t id[ID_SIZE], bool imported,
                                 struct adoption_verdict *verdict)
 {
     uint8_t departure[ID_SIZE];
@@ -107,8 +110,11 @@ static enum status check_offers(struct node *node, const uint8_t id[ID_SIZE],
             if (search.transfer.state == TRANSFER_RELEASED)
                 (void)snprintf(verdict->refusal, sizeof verdict->refusal,
                                "this member is being transferred to chapter %s, which has yet "
-                               "to accept them. Delete the row",
-                               search.transfer.to);
+                               "to accept them. %s",
+                               search.transfer.to,
+                               imported ? "Delete the row"
+                                        : "Ask that chapter to accept the transfer, and to "
+                                          "make the change there");
     }
     return OK;
 }
@@ -127,10 +133,10 @@ enum status adoption_check(struct node *node, struct adoption *adoption,
     if (adoption->any_revoked)
         status = trail_is_member(node, &here, &is_member);
     if (status == OK && adoption->any_revoked && !is_member) {
-        status = check_offers(node, id, &verdict);
+        status = check_offers(node, id, imported, &verdict);
         for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
             if (i != node->feeds->own)
-                status = check_feed(node, adoption, i, id, &verdict);
+                status = check_feed(node, adoption, i, id, imported, &verdict);
     }
     if (status != OK)
         return turn_check(node, status);

@@ -7,6 +7,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/state.h"
+#include "proto/base/date.h"
 #include "proto/members/application.h"
 
 #include <strings.h>
@@ -126,8 +127,9 @@ static bool is_correction(const struct change_of_death *change)
     const struct field_edit *field = &change->field;
 
     if (policy_of_death(change->op) == DEATH_DELETED)
-        return field->given && !says_yes(field->text) &&
-               (field->text.size == 0 || policy_of(change->op)->facts == FACTS_RESTORED);
+        return field->given && !says_yes(field->text);
+    if (policy_of_death(change->op) == DEATH_DENIED)
+        return field->given && field->text.size != 0 && says_no(field->text);
     if (policy_of_death(change->op) != DEATH_CORRECTED)
         return false;
     return field->given ? says_no(field->text) : gives_other_status(change);
@@ -177,10 +179,23 @@ static bool begin(struct change_of_death *change)
 static bool is_mistyped(const struct change_of_death *change)
 {
     const struct field_edit *field = &change->field;
+    const enum policy_death policy = policy_of_death(change->op);
 
-    return policy_of_death(change->op) == DEATH_CORRECTED && field->given &&
+    return (policy == DEATH_CORRECTED || policy == DEATH_DENIED) && field->given &&
            !says_yes(field->text) && !says_no(field->text) &&
            (change->had_died || field->old.size == 0);
+}
+
+/* Some time zones are a day ahead.  The daemon's own changes carry dates that were accepted. */
+static bool is_in_future(const struct change_of_death *change)
+{
+    const struct field_edit *field = &change->field;
+    int32_t date;
+
+    if (policy_may_link(change->op) || !field->given || slice_equal(field->text, field->old))
+        return false;
+    return date_parse(field->text, &date) && !today_is_guess(change->node) &&
+           date > today_stamp_date(change->node) + 1;
 }
 
 /* --- what the person's other record says -------------------------------------------------- */
@@ -231,6 +246,9 @@ static bool decide(struct change_of_death *change)
         return !fields_refuse(change->result, REFUSAL("invalid"), INVALID,
                               slice_of_text(DEATH_FIELD),
                               "must be yes, no or the date of death as YYYY-MM-DD");
+    if (is_in_future(change))
+        return !fields_refuse(change->result, REFUSAL("invalid"), INVALID,
+                              slice_of_text(DEATH_FIELD), "the date of death is in the future");
     if (loses_its_record(change))
         return take_back(change, (struct death_mark){});
     if (follows && death_mark_is_newer(change->given, change->stored))

@@ -9,12 +9,9 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/base/spelling.h"
 #include "proto/base/text_key.h"
 #include "proto/members/person.h"
 
-#include <endian.h>
-#include <sodium.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -46,35 +43,6 @@ static const char *name_field(enum member_key by)
     return by == BY_COVERED ? LAYER_OWN "name" : "name";
 }
 
-/* A sum ignores the order of the words.  An "e" after a, o or u may stand for an umlaut. */
-static bool hash_person(struct slice email, struct slice name, uint8_t out_key[ID_SIZE])
-{
-    uint8_t address[PERSON_HASH_SIZE];
-    uint8_t hash[ID_SIZE];
-    struct spelling spelling;
-    uint32_t last = ' ';
-    size_t size = 0;
-
-    if (name.size == 0 || !persons_email_hash(email, address))
-        return false;
-    spelling_of(name, UMLAUTS_DROPPED, &spelling);
-    memset(out_key, 0, ID_SIZE);
-    for (size_t i = 0; i <= spelling.count; i++) {
-        const uint32_t letter = i < spelling.count ? spelling.letters[i] : ' ';
-
-        if (letter == ' ') {
-            crypto_generichash(hash, sizeof hash, (const uint8_t *)spelling.letters,
-                               size * sizeof letter, address, sizeof address);
-            sodium_add(out_key, hash, ID_SIZE);
-            size = 0;
-        } else if (letter != 'e' || (last != 'a' && last != 'o' && last != 'u')) {
-            spelling.letters[size++] = htole32(letter);
-        }
-        last = letter;
-    }
-    return true;
-}
-
 static bool key_of(enum member_key by, struct slice text, struct slice name,
                    uint8_t out_key[ID_SIZE])
 {
@@ -83,7 +51,7 @@ static bool key_of(enum member_key by, struct slice text, struct slice name,
     if (text.size == 0 || (text = text_trim(text)).size == 0)
         return false;
     if (by == BY_HASH)
-        return hash_person(text, name, out_key);
+        return persons_name_hash(text, name, out_key);
     if (by == BY_NUMBER) {
         if (!text_key_normalised(text, &key.low))
             return false;

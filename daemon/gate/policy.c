@@ -40,11 +40,13 @@ const struct policy *policy_of(const struct write_op *op)
 enum policy_death policy_of_death(const struct write_op *op)
 {
     static const enum policy_death exceptions[WRITE_SOURCES] = {
-        [FROM_HAND] = DEATH_CORRECTED, [FROM_RESENT] = DEATH_DELETED,
+        [FROM_HAND] = DEATH_CORRECTED, [FROM_RESENT] = DEATH_DENIED,
         [FROM_UNDO] = DEATH_DELETED,   [FROM_HQ] = DEATH_NEWER,
         [FROM_UPKEEP] = DEATH_NEWER,   [FROM_REFILL] = DEATH_NEWER,
     };
 
+    if (op->by_program && op->source == FROM_HAND)
+        return DEATH_DENIED;
     return exceptions[op->source];
 }
 

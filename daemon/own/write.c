@@ -18,6 +18,7 @@
 #include "daemon/records/persons.h"
 #include "daemon/records/reminders.h"
 #include "daemon/records/removals.h"
+#include "daemon/records/removed_dead.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
@@ -112,6 +113,10 @@ static enum status put_row(struct node *node, struct change *change)
                                                     : SLICE_NONE,
                               change->value[TIER_FEDERATION], deltas);
     if ((status = store_put_row(&node->turn->txn, generation, change)) != OK)
+        return status;
+    if (batch->scratch.exists &&
+        (status = removed_dead_follow(node, node->self->code, batch->scratch.old, change)) !=
+            OK)
         return status;
     if (count != 0 && batch->scratch.exists && is_lapsed(batch->scratch.old[TIER_FEDERATION]) &&
         !is_lapsed(change->value[TIER_FEDERATION]) &&

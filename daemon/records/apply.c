@@ -13,6 +13,7 @@
 #include "daemon/records/reminders.h"
 #include "daemon/records/removal_times.h"
 #include "daemon/records/removals.h"
+#include "daemon/records/removed_dead.h"
 #include "daemon/records/retained.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/damage.h"
@@ -349,7 +350,8 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
     if (news & TIERS_FEDERATION)
         count = census_deltas(counted(old->type, old->tiers & TIERS_FEDERATION, old->value[0]),
                               counted(change->type, true, change->value[0]), deltas);
-    if ((status = follow_removal(node, feed, news, change)) != OK ||
+    if ((status = removed_dead_follow(node, feed->stored.origin, old->value, &put)) != OK ||
+        (status = follow_removal(node, feed, news, change)) != OK ||
         (status = put_tiers(node, feed, news, change)) != OK)
         return status;
     for (size_t i = BUG(CENSUS_DELTA_LOST); i < count; i++) {

@@ -14,6 +14,7 @@
 struct node;
 
 #define CALENDAR_DAYS_MAX 4096 /* three centuries of monthly dates */
+#define ROLL_KEPT_DAYS 400     /* how long the lists of a date's voters are kept */
 
 struct calendar_day {
     int32_t date;

@@ -15,8 +15,10 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/base/spelling.h"
 #include "proto/members/application.h"
 
+#include <endian.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -71,6 +73,35 @@ bool persons_email_hash(struct slice email, uint8_t out_hash[PERSON_HASH_SIZE])
         return false; /* too long, or out of memory: count it as a separate person */
     }
     crypto_generichash(out_hash, PERSON_HASH_SIZE, normal, size, NULL, 0);
+    return true;
+}
+
+/* A sum ignores the order of the words.  An "e" after a, o or u may stand for an umlaut. */
+bool persons_name_hash(struct slice email, struct slice name, uint8_t out_key[ID_SIZE])
+{
+    uint8_t address[PERSON_HASH_SIZE];
+    uint8_t hash[ID_SIZE];
+    struct spelling spelling;
+    uint32_t last = ' ';
+    size_t size = 0;
+
+    if (name.size == 0 || !persons_email_hash(email, address))
+        return false;
+    spelling_of(name, UMLAUTS_DROPPED, &spelling);
+    memset(out_key, 0, ID_SIZE);
+    for (size_t i = 0; i <= spelling.count; i++) {
+        const uint32_t letter = i < spelling.count ? spelling.letters[i] : ' ';
+
+        if (letter == ' ') {
+            crypto_generichash(hash, sizeof hash, (const uint8_t *)spelling.letters,
+                               size * sizeof letter, address, sizeof address);
+            sodium_add(out_key, hash, ID_SIZE);
+            size = 0;
+        } else if (letter != 'e' || (last != 'a' && last != 'o' && last != 'u')) {
+            spelling.letters[size++] = htole32(letter);
+        }
+        last = letter;
+    }
     return true;
 }
 

@@ -53,6 +53,8 @@ enum status persons_mark(struct node *node, uint32_t index,
 /* Hash an e-mail address after normalizing it (NFC, trimmed, lower case). Return false if there
  * is no usable address. */
 bool persons_email_hash(struct slice email, uint8_t out_hash[PERSON_HASH_SIZE]);
+/* Hash an address together with a name (R29.6).  Return false if either is missing. */
+bool persons_name_hash(struct slice email, struct slice name, uint8_t out_key[ID_SIZE]);
 /* HQ: Count the distinct people.  No work may be due. */
 enum status persons_count(struct node *node, uint64_t *out_count) MUST_CHECK;
 enum status persons_load(struct node *node, struct store_txn *txn) MUST_CHECK;

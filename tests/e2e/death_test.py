@@ -2,6 +2,7 @@
 """Test that a death is a fact of its own, which only an edit by hand takes back."""
 
 import pathlib
+import re
 
 from api import Api, api_of
 from applying import approve, becomes, linked, members, record, sign_up
@@ -11,6 +12,7 @@ from dues_linked_test import by_chapter
 from federation import Federation, check, main
 from held_rows_test import give, listed, stored
 from hq_restore_test import back_up, recover, restore
+from open_merger_test import offers
 from page_server import page_of
 
 DEAD = {"status": "left", "deceased": "yes"}
@@ -110,6 +112,7 @@ def test_only_an_edit_by_hand_takes_it_back():
         hq.ctl("members", "edit", own, "status=active")
         equal(fact(hq, own), {"status": "active", "deceased": "no"})
         refused(hq, ["members", "edit", member, "deceased=yse"], "must be yes, no or the date")
+        refused(hq, ["members", "edit", member, "deceased=2099-01-01"], "is in the future")
         edit(hq, member, "deceased=yes")
         out = hq.ctl("export", "--for", "mailchimp")[1]
         check("graf@example.org,Max" in out and "Ida" not in out, out)
@@ -125,6 +128,9 @@ def test_only_an_edit_by_hand_takes_it_back():
             answer = api.expect(200, "PUT", "/members/by-external-id/7", body,
                                 {"If-Match": seen.headers["ETag"]})
             check("still-deceased" in str(answer), answer)
+            for body in {"status": "active"}, {"deceased": None}, {"id": member, "deceased": ""}:
+                answer = api.expect(200, "PATCH", "/members/" + member, body)
+                check("still-deceased" in str(answer), answer)
         equal((fact(hq, member), record(hq, member)["expires"]), (DEAD, ida["expires"]))
 
         twin = hq.add(name="Ida Graf", email="ida@example.org", expires="2099-12-31")["id"]
@@ -135,7 +141,7 @@ def test_only_an_edit_by_hand_takes_it_back():
         hq.ctl("members", "remove", member)
         hq.ctl("members", "restore", member)
         equal(fact(hq, member), DEAD)
-        edit(hq, member, "deceased=no")
+        equal(hq.ctl("members", "edit", member, "deceased=no")[2], "")
         equal(fact(hq, member), ALIVE)
 
         # A program that repeats a death does not undo its correction.
@@ -144,7 +150,7 @@ def test_only_an_edit_by_hand_takes_it_back():
             api = Api(page, api.token)
             member = api.expect(201, "PUT", "/members/by-external-id/8", body)["id"]
             equal(fact(hq, member), DEAD)
-            edit(hq, member, "status=active")
+            api.expect(200, "PATCH", "/members/" + member, {"deceased": "no", "status": "active"})
             api.expect(200, "PUT", "/members/by-external-id/8", body)
             equal(fact(hq, member), ALIVE)
 
@@ -157,6 +163,11 @@ def test_only_an_edit_by_hand_takes_it_back():
             edit(hq, member, "deceased=yes")
             hq.ctl("import", "undo", str(made["import_id"]), check=False)
             equal(fact(hq, member), expected)
+
+        hq.ctl("members", "remove", member)
+        give(hq, "Name,Email\nEva Paz,eva@example.org", "--apply")
+        out = hq.ctl("import", "review")[1]
+        check("removed here after their death" in out, out)
 
 
 def test_lists_record_it():
@@ -198,13 +209,38 @@ def test_lists_record_it():
         check(result["changed"] == 0 and "still-deceased" in notices(result), result)
         equal(stored(fr, "deceased"), stored(hq, "deceased"))
 
+        # A widow takes over the row, but not the record.
+        gus = "gus@example.org"
+        give(hq, "Name,Email\nClaire Hart," + gus, "--apply")
+        out = hq.ctl("import", "review")[1]
+        check(re.search(r"^deceased +yes$", out, re.MULTILINE), out)
+        code, _, err = hq.ctl("import", "review", "similar", "same", check=False)
+        check(code != 0 and "Answer new" in err and "Claire" not in stored(hq, "status"), err)
+
+        # Her address is not unsubscribed if she is in another chapter, or on her way here.
+        def unsubscribed(node):
+            return gus in node.ctl("export", "--for", "mailchimp-unsubscribed")[1]
+
+        check(unsubscribed(hq) and unsubscribed(fr), "the dead still get mail")
+        claire = fr.add(name="Claire Hart", email=gus)["id"]
+        f.agree()
+        check(not unsubscribed(hq), "HQ unsubscribes a chapter's member")
+        check(gus not in hq.ctl("export", "--for", "mailchimp")[1], "the dead get mail")
+        fr.ctl("members", "remove", claire)
+        claire = hq.add(name="Claire Hart", email=gus)["id"]
+        hq.ctl("members", "transfer", claire, "--to", "fr")
+        f.agree()
+        check(not unsubscribed(fr), "a chapter unsubscribes a member who is on her way")
+        _, out, err = fr.ctl("members", "transfers", "accept", "all", check=False)
+        check("Gus Hart, deceased" in out + err, out + err)
+
 
 def test_no_ballot_and_no_bill():
     date, paid = "2032-01-10", {"expires": "2032-12-31"}
     with Dated(begins="2031-12-01 12:00") as f:
         hq = f.hq
-        f.join_all([], ["fr", "de"])
-        fr, de = f.nodes["fr"], f.nodes["de"]
+        f.join_all([], ["fr", "de", "ly"])
+        fr, de, ly = f.nodes["fr"], f.nodes["de"], f.nodes["ly"]
         hq.ctl("members", "year", "ends=12-31", "grace_days=30")
         hq.ctl("days", "declare", date, "--for", "election",
                "--currency", "EUR", "--rate", "individual=10")
@@ -215,6 +251,16 @@ def test_no_ballot_and_no_bill():
         late = fr.add(name="Late", email="late@example.org", **paid)["id"]
         fr.add(name="Spouse", email="late@example.org", **paid)
         becomes(hq, omar, answers="fr:active de:active")
+
+        # de knows of two deaths that fr, and ly which merges into de, have not recorded.
+        twice = de.add(name="Twice", email="twice@example.org", deceased="yes")["id"]
+        de.add(name="Moving", email="moving@example.org", deceased="yes")
+        fr.add(name="Twice", email="twice@example.org", **paid)
+        moving = ly.add(name="Moving", email="moving@example.org", **paid)["id"]
+        f.agree()
+        hq.ctl("chapters", "dissolve", "ly", "--into", "de")
+        f.nodes.pop("ly").stop()
+        offers(de, 1)
         f.agree()
 
         # fr records one death before the date, but HQ hears of it only after its own count.
@@ -232,10 +278,10 @@ def test_no_ballot_and_no_bill():
         hq.ctl("days", "close", date)
 
         owed = by_chapter(hq.json("dues", date), "amount")
-        equal((owed["fr"], owed["de"]), (2000, 1000))
+        equal((owed["fr"], owed["de"]), (3000, 1000))
         _, out, err = hq.ctl("roll", "export", date, "--all", "--for", "belenios")
         equal(sorted(out.split()), ["ida@example.org", "late@example.org"])
-        check("2 voters have died" in err, err)
+        check("5 signed, 0 repeated, 0 erased since, 3 deceased, 2 listed" in err, err)
         equal(hq.json("roll", "quorum", date, "100%")["quorum"], 2)
         equal(hq.json("days", "show", date)["review"], [])
         for node, name in (hq, "Omar"), (fr, "Late"):
@@ -243,6 +289,23 @@ def test_no_ballot_and_no_bill():
             _, out, err = node.ctl("roll", "export", date)
             check(name not in out and "1 voter has died" in err and "removed" not in err, out + err)
         refused(fr, ["roll", "prove", date, late], "has died")
+        refused(hq, ["members", "edit", moving, "deceased=yes"], "make the change there")
+
+        # HQ remembers the death of a removed member, until it sees a correction.
+        def quorum():
+            f.agree()
+            return hq.json("roll", "quorum", date, "100%")["quorum"]
+
+        fr.ctl("members", "remove", late)
+        de.ctl("members", "remove", twice)
+        equal(quorum(), 2)
+        fr.ctl("members", "restore", late)
+        edit(fr, late, "deceased=no")
+        equal(quorum(), 3)
+        fr.ctl("members", "remove", late)
+        equal(quorum(), 3)
+        de.ctl("members", "erase", twice, check=False)
+        equal(quorum(), 4)
 
 
 if __name__ == "__main__":

@@ -96,6 +96,7 @@ static bool report_list(const struct options *options, const json_t *summary)
     json_int_t repeated = 0;
     json_int_t erased = 0;
     json_int_t deceased = 0;
+    char deaths[40] = "";
     bool complete = true;
 
     JSON_FOR_EACH (row, chapters) {
@@ -123,15 +124,13 @@ static bool report_list(const struct options *options, const json_t *summary)
                 json_count(row, "uncertain"));
     }
     if (deceased != 0)
-        report_notice(options, "%lld %s", deceased,
-                      words_plural((size_t)deceased, "voter has died, and is not listed",
-                                   "voters have died, and are not listed"));
+        (void)snprintf(deaths, sizeof deaths, "%lld deceased, ", deceased);
     if (!json_flag(summary, "closed"))
         report_warning(options, "the date is not closed, so the list may still change");
     report_notice(
         options,
-        "voters of all kinds: %lld signed, %lld repeated, %lld erased since, %lld listed",
-        signed_count, repeated, erased, json_count(summary, "listed"));
+        "voters of all kinds: %lld signed, %lld repeated, %lld erased since, %s%lld listed",
+        signed_count, repeated, erased, deaths, json_count(summary, "listed"));
     return complete;
 }
 

@@ -9,6 +9,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
+#include "proto/members/death.h"
 #include "proto/members/wait_reason.h"
 
 /* --- cells -------------------------------------------------------------------------------- */
@@ -84,7 +85,8 @@ static enum exit_code print_person(const struct options *options, const json_t *
         { N_("IN THE FILE"), "file", NULL, COLUMN_SHRINKS, 0 },
         { N_("MEMBER"), "member", NULL, COLUMN_SHRINKS, 0 }
     };
-    static const char *const always[] = { "name", "email", "phone", "city", "joined" };
+    static const char *const always[] = { "name", "email",  "phone",
+                                          "city", "joined", DEATH_FIELD };
     CLEANUP(table_free)
     struct table *table = table_new(options, columns, COUNT_OF(columns));
     const json_t *member = json_object_get(review, "member");

@@ -148,7 +148,8 @@ COMMAND(members_add, "members", "add", "[--again] FIELD=VALUE...",
         "add a member to this chapter", WORDS(1, INT_MAX),
         "Prints the new member's id. The standard fields are name, email, kind, status,\n"
         "country, city, language, phone, joined, expires, external_id, notes, tags, mail,\n"
-        "member_class, renewal_note_amount and renewal_note_date. Only name is required.\n"
+        "member_class, deceased, renewal_note_amount and renewal_note_date. Only name is\n"
+        "required.\n"
         "\n"
         "If the chapter has a membership year (see members year), an active member's\n"
         "membership ends with it. For a life member, add expires=life.\n"

@@ -2,6 +2,7 @@
 /* known_person.c - Choose the member to merge a transfer with, or say how the two differ. */
 #include "daemon/control/transfers/known_person.h"
 #include "daemon/members/merge.h"
+#include "proto/members/death.h"
 #include "proto/members/person.h"
 
 #include <stdio.h>
@@ -16,7 +17,9 @@ static const char *summarize(const struct slice values[TIERS_ALL], char out[SUMM
 
     (void)snprintf(out, SUMMARY_SIZE, "%s, %s, %s%s%s",
                    request_quote(history_text(values, "name"), quoted[0]),
-                   request_quote(history_text(values, "status"), quoted[1]),
+                   death_is_in(values)
+                       ? DEATH_STATUS
+                       : request_quote(history_text(values, "status"), quoted[1]),
                    expires.size == 0 ? "no end date" : "end date ",
                    expires.size == 0 ? "" : request_quote(expires, quoted[2]),
                    mail_is_refused(history_text(values, "mail")) ? ", unsubscribed" : "");
