@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* checked.h - Store a value in the meta table together with a checksum.
  *
- * LMDB does not notice a lost disk block inside a large value.  A feed has its signed digest and
- * can be fetched again, but the lists of voters have neither.  rolls.c and counted_lists.c
+ * LMDB does not notice a lost disk block inside a large value.  A feed has its signed digest
+ * and can be fetched again, but the lists of voters have neither.  rolls.c and counted_lists.c
  * therefore store them through this module. */
 #ifndef CHAPTERD_DAYS_CHECKED_H
 #define CHAPTERD_DAYS_CHECKED_H

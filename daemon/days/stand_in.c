@@ -61,8 +61,8 @@ struct moved_walk {
     void *context;
 };
 
-/* Visit a member of the receiver under their former id, if the dissolved chapter's feed has lost
- * them. */
+/* Visit a member of the receiver under their former id, if the dissolved chapter's feed has
+ * lost them. */
 static enum status visit_moved(void *context, const struct counted_member *member)
 {
     const struct moved_walk *walk = context;

@@ -25,8 +25,8 @@ struct stand_in stand_in_of(struct node *node, int32_t date, uint32_t feed, cons
 /* Return OK if an active member is counted, and NOT_FOUND if not. */
 enum status stand_in_includes(const struct stand_in *stand_in,
                               const struct counted_member *member) MUST_CHECK;
-/* Visit the chapter's active members like counting_walk().  After a restore, also visit those of
- * a merger who are only at the receiver by now. */
+/* Visit the chapter's active members like counting_walk().  After a restore, also visit those
+ * of a merger who are only at the receiver by now. */
 enum status stand_in_walk(const struct stand_in *stand_in, const struct counting *counting,
                           counting_visit *visit, void *context) MUST_CHECK;
 /* Count the members that this node holds now.  Any node may call this function. */

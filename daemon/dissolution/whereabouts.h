@@ -37,8 +37,8 @@ enum status whereabouts_search(struct node *node, const struct receivers *receiv
 void whereabouts_list_receivers(struct node *node, struct receivers *out_receivers);
 
 /* Record in HQ's feed that the member has moved.  `there` is NULL for a member of HQ itself.
- * Returns TOO_LARGE, without failing the turn, if HQ's feed is full.  Returns AGAIN while a count
- * date waits to be opened, because the move may be later than its start (R23.39). */
+ * Returns TOO_LARGE, without failing the turn, if HQ's feed is full.  Returns AGAIN while a
+ * count date waits to be opened, because the move may be later than its start (R23.39). */
 enum status whereabouts_note_move(struct node *node, const struct trail_stop *here,
                                   const struct trail_stop *there) MUST_CHECK;
 /* Check whether HQ's record carries on all that `into` needs of a member (R25.14). */

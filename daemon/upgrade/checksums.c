@@ -9,14 +9,14 @@
 
 #include <string.h>
 
-/* A lost block in a roll fails the check against the signed root, with or without a checksum. */
+/* A lost block in a roll fails the check against the signed root in any case. */
 static bool roll_needs_checksum(const char *, struct slice)
 {
     return true;
 }
 
-/* Every entry has a kind.  A list that has already lost a block gets no checksum, so it reads as
- * damaged.  The salt is stored without one. */
+/* Every entry has a kind.  A list that has already lost a block gets no checksum, so it reads
+ * as damaged.  The salt is stored without one. */
 static bool list_needs_checksum(const char *name, struct slice value)
 {
     const struct counted_entry *entries = (const void *)value.data;

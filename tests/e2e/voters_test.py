@@ -199,7 +199,7 @@ def test_hq_is_off_and_chapters_withhold():
         err = voters(hq, 4)[1]
         for part in "de withholds", "lu withholds", "fr has 4 voters, and HQ found 3":
             check(part in err, err)
-        says(hq, ["roll", "quorum", DAY, "1/2"], "at most 3 of at most 5 voters")
+        says(hq, ["roll", "quorum", DAY, "1/2"], "at most 3 of at most 6 voters")
         de.ctl("tiers", "set", "name=hq")
         f.hurry_until(lambda: "de1" in names(hq, 4), MENDED, "de shares its names")
 

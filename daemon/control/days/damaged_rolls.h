@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* damaged_rolls.h - Report a damaged voter roll, or HQ's damaged list of whom a chapter counted.
+/* damaged_rolls.h - Report a damaged voter roll, or a damaged counted list at HQ.
  *
- * The commands that read these lists refuse through this module, and "verify" checks them all. */
+ * The commands that read these lists refuse through this module.  "verify" checks them all. */
 #ifndef CHAPTERD_CONTROL_DAYS_DAMAGED_ROLLS_H
 #define CHAPTERD_CONTROL_DAYS_DAMAGED_ROLLS_H
 
