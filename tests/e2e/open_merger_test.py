@@ -110,7 +110,8 @@ def test_hq_is_restored_after_the_members_have_moved():
         f.pass_to(DAY)
         f.signed(DAY)
         fr.ctl("members", "transfers", "accept", offered["Late"])
-        f.hurry_until(lambda: not fr.json("members", "list", "--chapter", "lu"), CLEARED, "the purge")
+        f.hurry_until(lambda: not fr.json("members", "list", "--chapter", "lu"), CLEARED,
+                      "the purge")
         f.agree()
         restores.go_back(hq)
         restores.recover(hq)

@@ -47,14 +47,9 @@ static enum status result(struct store_txn *txn, int code)
     return status;
 }
 
-enum status store_damaged(struct store_txn *txn)
+void store_note_damage(struct store_txn *txn, uint32_t generation)
 {
-    return record_failure(txn, STORE_DAMAGED, 0);
-}
-
-enum status store_damaged_in(struct store_txn *txn, uint32_t generation)
-{
-    return record_failure(txn, STORE_DAMAGED, generation);
+    (void)record_failure(txn, STORE_DAMAGED, generation);
 }
 
 static enum status read_result(struct store_txn *txn, int code)
