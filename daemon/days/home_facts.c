@@ -656,31 +656,39 @@ static enum status revise_row(struct revision *revision, const struct change *ro
     return OK;
 }
 
-/* Keep the facts of a dissolved chapter's members whom the receiver's tally does not have. */
+/* Keep the facts of a dissolved chapter's members whom the receiver's tally does not have.
+ * Keep them too if the new row has since been merged or removed, as it then names nobody. */
 static enum status drop_accepted(struct node *node, const struct home_chapter *chapter,
                                  const struct tally *tally, struct mp_writer *out)
 {
     const struct node_feed *receiver = node->feeds->list[feeds_find(node, tally->code)];
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     CLEANUP(id_table_done) struct id_table accepted = { 0 };
+    CLEANUP(id_table_done) struct id_table gone = { 0 };
+    uint8_t arrival[ID_SIZE];
     uint8_t mark[ID_SIZE] = { 0 };
     struct change record;
     enum status status =
         store_cursor_open(&node->turn->txn, receiver->stored.tier[TIER_FEDERATION].generation,
                           TIERS_FEDERATION, 0, &cursor);
 
-    while (status == OK && (status = store_cursor_next(&cursor, &record)) == OK &&
-           record.seq <= tally->seq) {
-        if (record.type != RECORD_ARRIVAL)
-            continue;
-        roll_mark(record.id, mark);
-        status = id_table_add(&accepted, mark, mark);
+    while (status == OK && (status = store_cursor_next(&cursor, &record)) == OK) {
+        if (record.seq <= tally->seq && record.type == RECORD_ARRIVAL) {
+            roll_mark(record.id, mark);
+            status = id_table_add(&accepted, mark, mark);
+        } else if (record.seq > tally->seq && record.type == RECORD_MEMBER &&
+                   value_is_removal(record.value[TIER_FEDERATION])) {
+            erased_record_id(RECORD_ARRIVAL, record.id, arrival);
+            roll_mark(arrival, mark);
+            status = id_table_add(&gone, mark, mark);
+        }
     }
     if (status != OK && status != NOT_FOUND)
         return status;
     for (size_t i = 0; i < chapter->rows.count; i++) {
         memcpy(mark, chapter->rows.facts[i].row, ROLL_MARK_SIZE);
-        if (id_table_next(&accepted, mark, NULL) == NULL)
+        if (id_table_next(&accepted, mark, NULL) == NULL ||
+            id_table_next(&gone, mark, NULL) != NULL)
             mp_write_raw(out, slice_of(&chapter->rows.facts[i], sizeof(struct home_fact)));
     }
     return out->status;

@@ -52,13 +52,23 @@ class Merger:
     def accept_some(self, when):
         """Draw for every person, so that the choices do not depend on the offers seen so far."""
         chosen = [p for p in self.model.people if p in self.model.on_the_way and self.w.chance(0.4)]
+        accepted = set()
         for person in chosen:
             if offer := self.offers.pop(person.name, None):
+                accepted.add(offer)
                 self.w.tell(person, "%s accepts the person %s" % (self.new, when))
                 self.receiver.ask("transfers.answer", id=offer, answer="accept")
                 self.model.on_the_way.remove(person)
                 self.model.unheard.add((person, self.new))
                 self.w.seen["accepted " + when] += 1
+
+        def have_arrived(_):
+            offers = self.receiver.ask("transfers.list", to=self.new, limit=1000)["transfers"]
+            late = [offer["name"] for offer in offers
+                    if offer["id"] in accepted and offer["state"] != "arrived"]
+            checks.equal("accepted members who are still on their way", late, [], late)
+
+        checks.eventually(self.w, have_arrived)
 
     def accept_without_hq(self):
         self.accept_some("before the date")
