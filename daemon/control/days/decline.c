@@ -59,7 +59,8 @@ static enum status read_size(struct node *node, const struct day *day,
     for (int kind = 0; kind < KINDS; kind++) {
         out->members[kind] += (uint32_t)homes->moved[feed][kind];
         out->lapsed[kind] = unlinked(&entry.record, kind, MEMBER_LAPSED);
-        for (size_t i = 0; i < entry.record.claimed.count; i++)
+        /* A chapter whose lapses wait is named for that. */
+        for (size_t i = 0; i < entry.record.claimed.count && entry.record.past_grace == 0; i++)
             out->expired[kind] +=
                 breakdown_line_part(&entry.record.claimed.lines[i], kind, HQ_LINK_NONE).expired;
         out->ended += (uint64_t)out->lapsed[kind] + unlinked(&entry.record, kind, MEMBER_LEFT);
