@@ -205,6 +205,7 @@ def test_households():
         eva = sign_up(hq, "Eva Lind", "fr", email="couple@example.org")
         becomes(hq, eva, answers="fr:pending")
         people(2)
+        wait_until(lambda: fr.json("import", "review"), HEARD, "the question about Eva")
         fr.ctl("import", "review", "all", "new")
         fr.ctl("members", "applications", "approve", "all")
         becomes(hq, eva, answers="fr:active")

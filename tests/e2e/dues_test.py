@@ -273,8 +273,8 @@ def test_voters_and_quorum():
     with Dated() as f:
         hq = f.hq
         f.join("fr")
-        for email in sum(spellings, refused_by_belenios):
-            fill(hq, 1, email=email)
+        for number, email in enumerate(sum(spellings, refused_by_belenios)):
+            fill(hq, 1, name="Voter %d" % number, email=email)
         fill(hq, 31)
         gone = fill(hq, 1, email="gone@example.org") + fill(hq, 1, kind="affiliate")
         fill(hq, 1, kind="organization", email="club@example.org")

@@ -276,7 +276,7 @@ def compare_closed_total(w, count):
 
 
 def compare_all_voters(w, count, terms):
-    """People whose record is gone have no name, or have been erased.
+    """People whose record is gone have no name, or have been erased.  The dead are left out.
 
     If HQ has lost its own roll, no node knows how HQ's members stood on the date.  HQ must then
     list them rightly, or say that its part is uncertain."""
@@ -292,9 +292,10 @@ def compare_all_voters(w, count, terms):
     else:
         at_hq = set()
     names = [row["name"] for row in listed if "name" in row]
-    kept = {m.person.name for m in voters
+    living = [m for m in voters if not m.person.has_died()]
+    kept = {m.person.name for m in living
             if count.ids[m.office][m.person.name] in w.ids[m.office].values()}
-    wrong = sorted((kept - {*names} - at_hq) | ({*names} - {m.person.name for m in voters})
+    wrong = sorted((kept - {*names} - at_hq) | ({*names} - {m.person.name for m in living})
                    | {name for name in names if names.count(name) > 1})
     equal("people wrongly on or off the list of all voters for %s" % count.date, wrong, [], wrong)
     homes = collections.defaultdict(set)
@@ -346,7 +347,9 @@ def compare_election(w, count, terms):
         wanted = {ids[m.person.name] for m in count.at(code) if terms.votes(m)}
         roll = w.f.nodes[code].json("roll", "export", date)
         found = {row["id"] for row in roll if "name" in row}
-        wrong = sorted(names.get(key, key) for key in found ^ (wanted & {*w.ids[code].values()}))
+        living = {w.ids[code].get(p.name) for p in w.model.people
+                  if code in p.at and not p.at[code].deceased}
+        wrong = sorted(names.get(key, key) for key in found ^ (wanted & living))
         equal("people wrongly on or off the roll of %s for %s" % (code, date), wrong, [], wrong)
         equal("size of the roll of %s for %s" % (code, date), len(roll), len(wanted))
     listed = compare_all_voters(w, count, terms)
