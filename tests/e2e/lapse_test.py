@@ -57,7 +57,7 @@ def hold_lapses(node, tier="chapter"):
     restores.recover(node)
 
 
-def go_offline(f):
+def go_offline(f, until="2031-06-20 13:00"):
     """Stop HQ, and let its last heartbeat grow too old to deny a date."""
     f.agree()
     f.hq.stop()
@@ -65,7 +65,7 @@ def go_offline(f):
         if node.running():
             wait_until(lambda: f.files_contain(node.code, "event=link_down peer=hq"), HEARD,
                        node.code + " has lost HQ")
-    f.pass_to("2031-06-20 13:00")
+    f.pass_to(until)
 
 
 def test_an_outage_changes_no_tally():
@@ -184,8 +184,7 @@ def test_early_lapses_are_taken_back_before_a_count():
         f.signed(JULY)
         f.hq.ctl("days", "declare", "2031-07-09", "--for", "report")
         fill(fr, (20, "2031-07-15"), (1, "2031-07-05"))
-        f.agree()
-        f.hq.stop()
+        go_offline(f, JULY + " 01:00")
         confirm_clock(f, fr, 20, "2031-07-21")
         wait_until(lambda: len(having(fr, "lapsed")) == 21, HEARD, "the early lapses", 0.1)
         fr.stop()
