@@ -286,7 +286,9 @@ static void end_pass(struct node *node, struct audit *audit)
     struct audit_pass *pass = &audit->pass;
 
     audit->passes++;
-    audit->failed = pass->failed;
+    audit->error = OK;
+    if (pass->failed)
+        audit->error = node->turn->failed ? node->turn->error : NO_MEMORY;
     audit->at_ms = turn_now(node) + SETTLE_MS +
                    (int64_t)((pass->work - pass->scan_work) / WORK_PER_PAUSE_MS);
     if (pass->scans)

@@ -51,7 +51,7 @@ struct audit_pass {
     bool scans;           /* the pass renews the suspects of the feeds that have changed */
     bool has_movers;      /* the pass has scanned this chapter's feed, which has departures */
     bool hurried;         /* a request is waiting for the pass */
-    bool failed;          /* memory ran out */
+    bool failed;          /* memory ran out, or the turn failed */
     uint64_t work, scan_work;
     struct id_table numbers;  /* hash of an external id -> member, for one feed */
     struct id_table lapsed;   /* member -> position among this chapter's suspects */
@@ -66,8 +66,8 @@ struct audit {
     struct audit_list findings;              /* of the last pass, sorted by rule, feed and id */
     struct audit_list suspects[ORIGINS_MAX]; /* by feed */
     struct audit_pass pass;
-    uint64_t passes; /* how many have ended */
-    bool failed;     /* the last one ran out of memory, so `findings` is older */
+    uint64_t passes;   /* how many have ended */
+    enum status error; /* why the last one failed, so that `findings` is older; else OK */
     bool asked;
     struct settling settling; /* of the changes that call for the next scan */
     bool recovering;          /* this node was recovering in the last turn */

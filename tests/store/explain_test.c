@@ -175,6 +175,9 @@ static void test_a_damaged_part(void **state)
     (void)healthy(hq);
     (void)turn_check(hq->node, STORE_DAMAGED);
     turns(hq, 1);
+    assert_cause(hq, "hq", "full-disk", "current", "damaged. Whatever needs that part");
+    /* A failed write pauses all writes. */
+    full_note(hq->node, STORE_DAMAGED);
     assert_cause(hq, "hq", "full-disk", "current", "part of the store is damaged");
     /* A write to an intact part does not repair it. */
     enrol(hq, "lu", CHAPTER_ENROLLED);

@@ -210,5 +210,5 @@ bool audit_report_is_fresh(struct request *request)
         request->asked = audit_ask(request->node);
     /* An audit that has met damage may be paused for long. */
     return request->node->audit->passes >= request->asked ||
-           (request->node->audit->failed && damage_holds(request->node, "audit_turn"));
+           (request->node->audit->error != OK && damage_holds(request->node, "audit_turn"));
 }

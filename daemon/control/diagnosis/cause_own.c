@@ -33,6 +33,12 @@ bool by_full_disk(const struct subject *subject, struct finding *out)
     const char *effect = full_effect(node);
     char span[SPAN_SIZE];
 
+    if (effect == NULL && node->turn->damage.is_local) {
+        finding_remedy(out, "%s", full_remedy(FULL_DAMAGED));
+        return finding_is(out, CAUSE_FULL_DISK,
+                          "%s. Whatever needs that part is refused or waits.",
+                          full_text(FULL_DAMAGED));
+    }
     if (effect == NULL)
         return false;
     if (cause == FULL_DELETED) {

@@ -13,7 +13,6 @@
 #include "daemon/control/values.h"
 #include "daemon/sync/hello.h"
 #include "daemon/sync/patience.h"
-#include "daemon/turn/damage.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
@@ -247,10 +246,9 @@ enum status control_verify(struct request *request, struct mp_writer *writer)
     if (request->verified == NULL)
         return request_error(request, NO_MEMORY, "try again", "%s", status_text(NO_MEMORY));
     /* If the audit has failed, only a difference is a result. */
-    if (ARGUMENT(request, deep)->flag && request->node->audit->failed &&
+    if (ARGUMENT(request, deep)->flag && request->node->audit->error != OK &&
         request->verified->difference_count == 0)
-        return request_store_error(
-            request, damage_holds(request->node, "audit_turn") ? STORE_DAMAGED : NO_MEMORY);
+        return request_store_error(request, request->node->audit->error);
     if (against->given && (status = hear_other(request)) != OK)
         return status;
     return write_result(request, writer);
