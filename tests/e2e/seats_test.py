@@ -133,10 +133,15 @@ def test_funding():
         refused(hq, 1, "no income record", "funding remove " + yen)
 
 
+def shared_health(node):
+    """Only HQ knows when the other chapters were last changed."""
+    return [{**row, "last_change": None} for row in node.json("health")]
+
+
 def test_health():
     def states():
         f.agree()
-        wait_until(lambda: hq.json("health") == fr.json("health") == lu.json("health"), 5, "alike")
+        wait_until(lambda: shared_health(hq) == shared_health(fr) == shared_health(lu), 5, "alike")
         return [chapter["state"] for chapter in hq.json("health")]
 
     with Federation() as f:
@@ -166,7 +171,7 @@ def test_health():
 def test_health_over_the_months():
     def becomes(*wanted):
         wait_until(lambda: all([(x["state"], x["since"]) for x in node.json("health")] == list(wanted)
-                               and node.json("health") == hq.json("health") for node in f.running()),
+                               and shared_health(node) == shared_health(hq) for node in f.running()),
                    HEARD, "at all nodes: %s" % (wanted,), 0.1)
 
     with Dated() as f:
