@@ -253,6 +253,7 @@ def test_an_unknown_number_of_expired_members_is_not_zero():
 
 def test_hq_counts_large_chapters_in_several_turns():
     with Dated() as f:
+        f.hq.ctl("members", "year", "grace_days=5")
         for code, count in (("fr", LARGE), ("lu", 3)):
             fill(f.join(code), count, expires="2031-06-30")
         f.join("qc")
