@@ -64,7 +64,7 @@ static size_t write_list(const struct node *node, const enum part *parts, unsign
 
 enum status participants_add(struct node *node, struct tally_record *record)
 {
-    enum part parts[ORIGINS_MAX];
+    enum part parts[ORIGINS_MAX] = { PART_NONE };
     enum status status = OK;
 
     for (size_t i = 0; i < node->roster->count && status == OK; i++)

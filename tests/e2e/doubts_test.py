@@ -324,14 +324,15 @@ def test_many_names():
     with Dated(begins="2031-12-20 12:00") as f:
         hq = f.hq
         declare(f)
-        hq.ctl("members", "year", "ends=03-31", "grace_days=none")
+        hq.ctl("members", "year", "ends=none")
         for first in range(0, 9000, 1000):
-            hq.apply([{"op": "put", "fields": {"name": f"Member {i} {'x' * 150}", **UNPAID}}
+            hq.apply([{"op": "put", "fields": {"name": f"Member {i} {'x' * 150}"}}
                       for i in range(first, first + 1000)])
-        f.pass_to(DUES)
-        f.hurry_until(lambda: hq.ask("days.show", date=DUES)["review"], MENDED, "the count")
-        check("cursor" in hq.ask("roll.list", date=DUES, doubts=True), "one page has all names")
-        found = people(hq, DUES)
+        f.pass_to(ELECTION)
+        f.hurry_until(lambda: hq.ask("days.show", date=ELECTION)["review"], MENDED,
+                      "the count")
+        check("cursor" in hq.ask("roll.list", date=ELECTION, doubts=True), "one page has all names")
+        found = people(hq, ELECTION)
         equal((len(found), len(set(found))), (9000, 9000))
 
 

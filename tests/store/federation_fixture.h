@@ -93,6 +93,7 @@ int fsync(int fd)
     return 0;
 }
 
+/* NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name) */
 int fdatasync(int fd)
 {
     return fsync(fd);

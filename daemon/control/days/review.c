@@ -445,6 +445,11 @@ enum status day_write_review(struct request *request, const struct day *day,
 {
     struct node *node = request->node;
     const bool closing = request->asked != 0;
+    struct decline declines[ORIGINS_MAX];
+    enum status status = decline_find(node, day, declines);
+
+    if (status != OK)
+        return status;
     CLEANUP(review_done)
     struct review review = { .node = node,
                              .day = day,
@@ -452,14 +457,10 @@ enum status day_write_review(struct request *request, const struct day *day,
                              .homes = homes,
                              .rows = calloc(day->result.count + 1, sizeof *review.rows) };
     struct finding findings[ORIGINS_MAX];
-    struct decline declines[ORIGINS_MAX];
     size_t count = 0;
-    enum status status;
 
     if (review.rows == NULL)
         return NO_MEMORY;
-    if ((status = decline_find(node, day, declines)) != OK)
-        return status;
     for (size_t i = 0; i < day->result.count; i++) {
         review_tally(&review, i, problems[i]);
         add_decline(&review.rows[i], declines[i]);
