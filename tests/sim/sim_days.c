@@ -493,21 +493,15 @@ static bool reports_second_count(int index, int day)
     return world.restored[0] && (found || (world.losses > 1 && sim_reports_loss(0)));
 }
 
-static bool knows_of_two_results(int index, int day)
+/* R23.41: a restored HQ may close a date again, and must then raise its alarm.  A chapter
+ * cannot know of it if the result that it holds is the one in HQ's feed. */
+static bool reports_second_result(int day)
 {
-    struct node *node = world.nodes[index].node;
-    struct ledger_day held;
-    const bool knows = ledger_get_day(node, sim_dates[day], &held) == OK && held.closed_twice;
+    struct node *hq = world.nodes[0].node;
+    const bool is_told = ledger_second_s(hq, sim_dates[day]) != 0;
 
-    store_abort(&node->turn->txn);
-    return knows;
-}
-
-/* R23.41: a restored HQ may close a date again.  Both it and the chapter must then say so. */
-static bool reports_second_result(int index, int day)
-{
-    return world.restored[0] && knows_of_two_results(index, day) &&
-           knows_of_two_results(0, day);
+    store_abort(&hq->turn->txn);
+    return world.restored[0] && is_told;
 }
 
 void sim_days_check_final(void)
@@ -520,7 +514,7 @@ void sim_days_check_final(void)
             continue;
         for (int i = 1; i < world.plan.nodes; i++)
             if (!sim_is_shut_out(i) && !reports_second_count(i, day) &&
-                !reports_second_result(i, day) &&
+                !reports_second_result(day) &&
                 world.nodes[i].node->hq_keys->count == world.nodes[0].node->hq_keys->count &&
                 make_certificate(i, day, here) && memcmp(here, at_hq, HASH_SIZE) != 0)
                 sim_fail("%s makes another certificate than HQ", world.nodes[i].code);
