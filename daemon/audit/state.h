@@ -20,7 +20,7 @@ enum audit_rule {
     AUDIT_RULES
 };
 
-/* Who lapsed a suspect, as far as this node's history tells. */
+/* The author of a suspect's lapse, according to this node's history. */
 enum audit_author { AUDIT_BY_OTHER, AUDIT_BY_UNDO, AUDIT_BY_DAEMON };
 
 /* A member or a transfer that breaks a rule (a finding), or that might (a suspect). */

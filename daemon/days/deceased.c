@@ -162,7 +162,7 @@ enum status deceased_forget_erased(struct node *node)
     const struct calendar *calendar = calendar_of(node);
     enum status status = OK;
 
-    /* The date may no longer be for an election. */
+    /* Check every date, because HQ can change a date's purpose. */
     for (size_t i = 0; i < calendar->count && status == OK; i++)
         status = forget_erased_on(node, calendar->list[i].date);
     return status;

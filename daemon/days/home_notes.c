@@ -260,7 +260,7 @@ enum status home_notes_choose(struct node *node, struct day *day)
     const struct slice shares = mp_writer_bytes(&choosing.shares);
     const bool has_same_shares = shares_match(&day->result.shares, shares);
 
-    /* A restored HQ may no longer arrive at the homes that it has signed. */
+    /* After a restore, the notes can give other homes than the signed ones, which stay. */
     if (day->closed && !has_same_shares)
         return OK;
     if ((status = revise_list(node, terms, &choosing)) == OK &&

@@ -220,7 +220,7 @@ enum status standings_add(struct node *node, const struct tally *tally,
     const size_t room = RECORD_SIZE_MAX - OVERHEAD - value->size;
 
     encoded.until = SEQ_MAX;
-    /* The feed keeps a tally for good, so the monthly ones mark only what they must. */
+    /* A tally stays in the feed permanently, so a monthly one marks only the changed rows. */
     if (encoded.marks.size > room || day == NULL || day->purpose == FOR_NOTHING) {
         mp_writer_init(&writer, changed, room);
         if ((status = write_changed(node, encoded.marks, tally->seq, &writer)) != OK)

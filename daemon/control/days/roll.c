@@ -80,7 +80,7 @@ static enum status refuse_roll(struct request *request, int32_t date, enum statu
     return request_store_error(request, status);
 }
 
-/* Whoever holds a proof can vote with it. */
+/* Refuse a proof for a dead member, because anyone could vote with it. */
 static enum status check_alive(struct request *request)
 {
     struct node *node = request->node;
