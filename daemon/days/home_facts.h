@@ -2,8 +2,9 @@
 /* home_facts.h - Gather at HQ the facts from which the homes of a count date follow (R23.32).
  *
  * HQ's side is fixed when HQ counts.  A chapter's side starts as what HQ then holds, and is
- * replaced by the state that the chapter has signed.  The facts have no ids, names or
- * addresses.  home_rule.c chooses the homes from them, and home_notes.c stores them. */
+ * replaced by the state that the chapter has signed (home_revision.h).  The facts have no ids,
+ * names or addresses.  home_rule.c chooses the homes from them, and home_notes.c stores
+ * them. */
 #ifndef CHAPTERD_DAYS_HOME_FACTS_H
 #define CHAPTERD_DAYS_HOME_FACTS_H
 
@@ -74,16 +75,12 @@ struct home_facts {
 enum status home_facts_gather(struct node *node, const struct counting *counting,
                               struct mp_writer *out) MUST_CHECK;
 enum status home_facts_read(struct slice encoded, struct home_facts *out) MUST_CHECK;
-/* Write the facts about a chapter's rows as they were in its tally, or in its receiver's.
- * `for_hq` is the tally's value in tier hq. */
-enum status home_facts_revise(struct node *node, const struct home_facts *facts,
-                              const struct home_chapter *chapter, const struct tally *tally,
-                              struct slice for_hq, struct mp_writer *out) MUST_CHECK;
 struct fact_list home_facts_list(struct slice encoded);
-uint32_t home_facts_person(const struct home_fact *fact);
-/* Fill an empty table in which home_facts_find() finds a person by the id of HQ's record. */
-enum status home_facts_index(const struct home_facts *facts, struct id_table *out) MUST_CHECK;
-bool home_facts_find(const struct id_table *index, const uint8_t id[ID_SIZE],
-                     uint32_t *out_person);
+
+static inline uint32_t home_facts_person(const struct home_fact *fact)
+{
+    return (uint32_t)fact->person[0] | (uint32_t)fact->person[1] << 8 |
+           (uint32_t)fact->person[2] << 16 | (uint32_t)fact->person[3] << 24;
+}
 
 #endif

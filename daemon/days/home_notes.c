@@ -8,6 +8,8 @@
 #include "daemon/days/home_notes.h"
 #include "daemon/days/checked.h"
 #include "daemon/days/counted_lists.h"
+#include "daemon/days/home_finder.h"
+#include "daemon/days/home_revision.h"
 #include "daemon/days/home_rule.h"
 #include "daemon/days/shares.h"
 #include "daemon/own/typed_records.h"
@@ -171,13 +173,13 @@ static enum status take_deaths(struct node *node, int32_t date, struct choosing 
 
     if ((rule->has_died = calloc(rule->facts.person_count + 1, sizeof(bool))) == NULL)
         return NO_MEMORY;
-    scan.status = home_facts_index(&rule->facts, &choosing->persons);
+    scan.status = home_finder_index(&rule->facts, &choosing->persons);
     while (member_scan_next(&scan)) {
         const struct death_mark mark =
             death_mark_of(mp_map_text(scan.row.value[TIER_HQ], DEATH_MARK_FIELD));
 
         if (death_mark_says_died(mark) && mark.time_s < (uint64_t)date_midnight(date) &&
-            home_facts_find(&choosing->persons, scan.row.id, &person))
+            home_finder_find(&choosing->persons, scan.row.id, &person))
             rule->has_died[person] = true;
     }
     return member_scan_result(&scan);
@@ -228,7 +230,7 @@ static enum status revise_list(struct node *node, const struct day_terms *terms,
         struct counted_entry entry = list.entries[i];
         struct counted_home home = list.homes[i];
 
-        if (home_facts_find(&choosing->persons, entry.id, &person))
+        if (home_finder_find(&choosing->persons, entry.id, &person))
             home = revise_entry(&choosing->rule, person, terms, &entry);
         if (terms->paid_up && (entry.flags & ENTRY_EXPIRED) &&
             (status = id_table_add(&choosing->expired, entry.id, entry.id)) != OK)
@@ -294,8 +296,8 @@ static enum status note_rows(struct node *node, const struct home_facts *facts, 
     if (status != OK || record.tiers != TIERS_BOTH)
         return status == OK ? NOT_FOUND : status; /* the marks are still on their way */
     mp_writer_init_heap(&rows, UINT32_MAX);
-    if ((status = home_facts_revise(node, facts, chapter, tally, record.value[TIER_HQ],
-                                    &rows)) != OK)
+    if ((status = home_revision_write(node, facts, chapter, tally, record.value[TIER_HQ],
+                                      &rows)) != OK)
         return status;
     *is_news |= !slice_equal(
         mp_writer_bytes(&rows),

@@ -3,7 +3,7 @@
  *
  * HQ holds only the newest state of each row.  So a chapter notes its members' standings when
  * it counts, and sends them to HQ with its tally (R23.40).  draft.c writes these marks, and
- * home_facts.c reads them. */
+ * home_revision.c reads them. */
 #ifndef CHAPTERD_DAYS_STANDINGS_H
 #define CHAPTERD_DAYS_STANDINGS_H
 
