@@ -8,7 +8,9 @@
  * person may be erased, so a note has only the ids of their erasure records. */
 #include "daemon/members/borrowed.h"
 #include "daemon/gate/merges.h"
+#include "daemon/own/batch.h"
 #include "daemon/own/history.h"
+#include "daemon/own/horizon.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/rows.h"
 #include "daemon/turn/feeds.h"
@@ -344,6 +346,9 @@ enum status borrowed_forget_erased(struct node *node, size_t max)
         /* While a merge holds, the values are the member's own. */
         if (note.last != STILL_MERGED && (status = purge(txn, &note, &max)) == AGAIN)
             return (status = put(txn, name, &note)) == OK ? AGAIN : status;
+        /* R13.15: HQ may have compacted while its copy of the row still had those values. */
+        if (status == OK && note.last != STILL_MERGED)
+            status = horizon_withdraw(node, batch_newest_seq(node));
         if (status != OK || (status = store_delete_meta(txn, name)) != OK)
             return status;
     }

@@ -35,7 +35,8 @@ enum status borrowed_follow_erasure(struct store_txn *txn,
                                     const uint8_t hq_id[ID_SIZE]) MUST_CHECK;
 /* Check whether either person of any note has been erased. */
 bool borrowed_is_due(struct node *node);
-/* Delete the entries of those notes.  Return AGAIN after examining `max` entries. */
+/* Delete the entries of those notes, and make every node purge the rows' earlier versions.
+ * Return AGAIN after examining `max` entries. */
 enum status borrowed_forget_erased(struct node *node, size_t max) MUST_CHECK;
 
 #endif

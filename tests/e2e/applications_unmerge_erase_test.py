@@ -2,8 +2,9 @@
 """After an undone merge, an erasure covers one person in full and spares the other."""
 
 from applying import linked, sign_up
-from erase_reach_test import holders, when_done
+from erase_reach_test import holders, report_when, when_done
 from federation import CLEARED, Federation, check, main, wait_until
+from merger_test import compactions
 from unmerging import answer, has_links, merge, undo
 
 
@@ -188,6 +189,28 @@ def test_the_history_loses_the_values_that_filled_blanks_at_hq():
         check("5550100" in fr.ctl("members", "history", at_anna)[1], "earlier entries stay")
 
 
+def test_hq_purges_its_copy_of_a_chapter_that_was_offline():
+    """HQ has compacted its store while that copy still showed the erased person's address."""
+    with Federation() as f:
+        hq, fr = f.hq, f.join("fr")
+        anna = hq.add(name="Anna", applies_to="fr")["id"]
+        answer(fr, anna, "active")
+        other = hq.add(name="Someone", email="quennevat@example.org")["id"]
+        merge(hq, anna, other)
+        linked(fr, anna, email="quennevat@example.org")
+        f.agree()
+        fr.stop()
+        undo(hq, anna, other)
+        report_when(hq, other, lambda r: "hq" in r["confirmed"], "HQ has compacted its store")
+        before = compactions(hq)
+        fr.start()
+        linked(fr, anna, email=None)
+        # A later write may reuse the page, so clean files alone would prove little.
+        wait_until(lambda: compactions(hq) > before, CLEARED, "HQ compacts its store again")
+        check(when_done(hq, other)["clean"], "the report has an exception")
+        wait_until(lambda: not holders(f, other), CLEARED, "no file holds the person")
+
+
 def test_the_other_person_is_not_taken_for_the_erased_one():
     """The chapter has merged a linked member into one of its own by mistake."""
     with Federation() as f:
@@ -225,5 +248,6 @@ if __name__ == "__main__":
          test_the_history_loses_the_edits_that_were_handed_over,
          test_the_kept_person_is_erased_before_the_chapter_hears_of_the_undo,
          test_the_history_loses_the_values_that_filled_blanks_at_hq,
+         test_hq_purges_its_copy_of_a_chapter_that_was_offline,
          test_the_other_person_is_not_taken_for_the_erased_one,
          test_a_merge_that_holds_leaves_the_former_addresses_known)
