@@ -149,7 +149,9 @@ def test_ctrl_c_while_it_writes():
         path = write_people(f, "m.csv", count)
         with Slowed(fr.process.pid):
             run = start_import(fr, path, "--apply")
-            wait_until(lambda: fr.ask("counts")["memberships"] > 0, 60, "the first members", 0.001)
+            # An answer waits for a batch of the import, which the pauses make 20 times as long.
+            wait_until(lambda: fr.ask("counts", 60)["memberships"] > 0, 60, "the first members",
+                       0.001)
             run.send_signal(signal.SIGINT)
         out, err = run.communicate(timeout=60 * SLOW)
         check(run.returncode == FAILED, "exit %d: %s%s" % (run.returncode, out, err))
