@@ -32,7 +32,7 @@ set(sanitized_only_tests "fuzz_(list|sheet)" store_transport_many
 
 # These tests in C take minutes with sanitizers, so only --full runs them that way.  Smaller tests
 # reach the same modules.
-set(heavy_tests sim_cases "store_(erase|jobs|search_index)")
+set(heavy_tests "sim_(cases|transfer_grid)" "store_(erase|jobs|search_index)")
 
 # These measure speed or overload the machine, so they run alone.
 set(serial_tests "e2e_(churn|hostile_peer|parents|size)_test" e2e_strangers_test_slow e2e_bench

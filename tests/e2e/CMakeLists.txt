@@ -76,6 +76,7 @@ set(slow_import_paid test_lists_go_on_after_an_upgrade)
 set(slow_import_changes test_edits_under_an_older_version
     test_notes_that_an_older_version_has_ignored)
 set(slow_own_fields test_marks_under_the_old_name_hold)
+set(slow_seats test_a_full_shelf_comes_in_pages)
 set(slow_undated test_an_upgrade_changes_nobody)
 
 function(add_e2e_test name labels file)
