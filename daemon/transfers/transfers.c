@@ -25,6 +25,7 @@
 #include "proto/base/mp_fields.h"
 #include "proto/bug.h"
 #include "proto/members/application.h"
+#include "proto/members/death.h"
 
 #include <sodium.h>
 
@@ -123,8 +124,9 @@ const char *transfers_link_objection(const struct slice values[TIERS_ALL])
 
 bool transfers_may_leave_out(struct slice field)
 {
-    /* Without `mail`, a member who has unsubscribed would get mail again. */
-    static const char *const needed[] = { "expires", "joined", "mail", "name" };
+    /* Without `mail`, a member who has unsubscribed would get mail again.  Without the death, a
+     * list could make the member active. */
+    static const char *const needed[] = { DEATH_FIELD, "expires", "joined", "mail", "name" };
 
     for (size_t i = 0; i < COUNT_OF(needed); i++)
         if (slice_is_text(field, needed[i]))

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """Test that a death is a fact of its own, which only an edit by hand takes back."""
 
+import json
 import pathlib
 import re
 
@@ -9,9 +10,10 @@ from applying import approve, becomes, linked, members, record, sign_up
 from dated import Dated
 from days_test import equal, refused
 from dues_linked_test import by_chapter
-from federation import Federation, check, main
+from federation import CLEARED, Federation, check, main
 from held_rows_test import give, listed, stored
 from hq_restore_test import back_up, recover, restore
+from list_server import ListServer
 from open_merger_test import offers
 from page_server import page_of
 
@@ -132,6 +134,10 @@ def test_only_an_edit_by_hand_takes_it_back():
                 answer = api.expect(200, "PATCH", "/members/" + member, body)
                 check("still-deceased" in str(answer), answer)
         equal((fact(hq, member), record(hq, member)["expires"]), (DEAD, ida["expires"]))
+        for fields in {"status": "active"}, {"status": "active", "deceased": None}:
+            line = json.dumps({"op": "put", "id": member, "fields": fields})
+            out = hq.ctl("members", "apply", "-", stdin=line)[1]
+            check("still-deceased" in out and fact(hq, member) == DEAD, out)
 
         twin = hq.add(name="Ida Graf", email="ida@example.org", expires="2099-12-31")["id"]
         hq.ctl("members", "merge", twin, member)
@@ -235,6 +241,71 @@ def test_lists_record_it():
         check("Gus Hart, deceased" in out + err, out + err)
 
 
+def test_a_source_does_not_take_it_back():
+    def run(*rows):
+        server.serve(("Number,Name,Email,Status,Expires\n" + "".join(
+            "%d,%s Roy,%s@example.org,%s\n" % (n, name, name.lower(), row)
+            for n, (name, row) in enumerate(zip(("Ann", "Bob", "Cid"), rows), 1))).encode())
+        hq.ctl("source", "run")
+        return stored(hq, "status"), stored(hq, "deceased")
+
+    with Federation() as f, ListServer() as server:
+        hq = f.hq
+        hq.ctl("source", "set", server.link, "--absent", "lapse")
+        run(*["active,2098-12-31"] * 3)
+        edit(hq, next(x["id"] for x in members(hq) if x["name"] == "Ann Roy"), "deceased=yes")
+        wanted = run("active,2098-12-31", "deceased,2098-12-31", "active,2098-12-31")
+        equal(wanted[0], {"Ann": "left", "Bob": "left", "Cid": "active"})
+        equal((wanted[1]["Ann"], wanted[1]["Bob"]), ("yes", "yes"))
+        equal(run(*["active,2099-12-31"] * 3), wanted)
+        equal(stored(hq, "expires")["Cid"], "2099-12-31")
+
+
+def test_it_survives_a_move():
+    """There and Here have a record in each chapter, and only one of the two has the death."""
+    def add(node, name, **fields):
+        return node.add(name=name, email=name.lower() + "@example.org", expires="2099-12-31",
+                        **fields)["id"]
+
+    def are_dead(*names):
+        found = [x for x in members(fr) if x["name"] in names]
+        equal(sorted((x["name"], x["status"], x.get("deceased")) for x in found),
+              [(name, "left", "yes") for name in sorted(names)])
+
+    with Dated() as f:
+        hq = f.hq
+        f.join_all([], ["fr", "lu"])
+        fr, lu = f.nodes["fr"], f.nodes["lu"]
+        for way in "Transfer", "Merger":
+            ids = {name: add(lu, way + name) for name in ("Dead", "There", "Here")}
+            add(fr, way + "There")
+            edit(fr, add(fr, way + "Here"), "deceased=yes")
+            edit(lu, ids["Dead"], "deceased=yes")
+            if way == "Transfer":
+                err = lu.ctl("members", "transfer", ids["Dead"], "--to", "fr",
+                             "--without", "deceased", check=False)[2]
+                check("cannot be left out" in err, err)
+                for member in ids.values():
+                    lu.ctl("members", "transfer", member, "--to", "fr")
+            edit(lu, ids["There"], "deceased=yes")  # a transfer has been offered without it
+            if way == "Merger":
+                f.agree()
+                f.hq_has_all()
+                hq.ctl("chapters", "dissolve", "lu", "--into", "fr")
+                f.nodes.pop("lu").stop()
+            offered = offers(fr, 3)
+            fr.ctl("members", "transfers", "accept", offered[way + "Dead"])
+            for name in "There", "Here":
+                fr.ctl("members", "transfers", "merge", offered[way + name])
+            f.hurry_until(lambda: not fr.json("members", "transfers"), CLEARED, "the moves")
+            are_dead(*(way + name for name in ids))
+        equal(hq.ctl("export", "--for", "mailchimp")[1].count("@"), 0)
+        for member in members(fr):
+            refused(fr, ["members", "renew", member["id"]], "this member has died")
+            edit(fr, member["id"], "status=active")
+            equal(fact(fr, member["id"]), ALIVE)
+
+
 def test_no_ballot_and_no_bill():
     date, paid = "2032-01-10", {"expires": "2032-12-31"}
     with Dated(begins="2031-12-01 12:00") as f:
@@ -310,4 +381,5 @@ def test_no_ballot_and_no_bill():
 
 if __name__ == "__main__":
     main(test_a_death_reaches_every_record, test_only_an_edit_by_hand_takes_it_back,
-         test_lists_record_it, test_no_ballot_and_no_bill)
+         test_lists_record_it, test_a_source_does_not_take_it_back, test_it_survives_a_move,
+         test_no_ballot_and_no_bill)

@@ -228,6 +228,11 @@ def check_death(node, browser):
     browser.press("Take the death back", "main button")
     confirm(browser, "Take the death back")
     browser.sees(".member-summary .badge", "Active")
+    node.ctl("members", "edit", member, "deceased=yes")
+    edit(browser, member)
+    browser.choose("#field-status", "active")
+    save(browser)
+    browser.sees(".member-summary .badge", "Active")
 
 
 def test_saving():

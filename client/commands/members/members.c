@@ -15,6 +15,7 @@
 #include "client/session/warnings.h"
 #include "proto/fields.h"
 #include "proto/members/application.h"
+#include "proto/members/death.h"
 #include "proto/record.h"
 
 #define LAPSE_SECONDS_EXTRA 60
@@ -261,6 +262,8 @@ static enum exit_code run_members_edit(struct session *session, struct arguments
         json_decref(operation);
         return code;
     }
+    if (json_object_get(member, DEATH_FIELD) != NULL)
+        (void)json_object_set_new(operation, "by_hand", json_true());
     json_decref(member);
     return apply_one(session, arguments.args, operation, "changed");
 }

@@ -39,4 +39,4 @@ export const correct = (selection) => save(selection, {
     title: _("Is {name} alive?"),
     content: el("p", {}, _("The death is taken back, and the membership gets its former status again.")),
     confirm: _("Take the death back"),
-}, () => null, _("The death of {name} was taken back."));
+}, () => "no", _("The death of {name} was taken back."));

@@ -134,7 +134,7 @@ export class Draft {
             }
         }
         try {
-            return await change({ op: "put", id: this.id, fields, expect, again });
+            return await change({ op: "put", id: this.id, fields, expect, again, by_hand: true });
         } catch (error) {
             if (error.isUncertain) {
                 this.#unanswered.push(fields);
