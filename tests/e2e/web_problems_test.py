@@ -10,6 +10,7 @@ from backup_failures_test import use_disk
 from browser import browser_of, run
 from dated import Dated
 from federation import HEARD, Federation, check, wait_until
+from hq_restore_test import back_up, recover, restore
 from list_server import ListServer, alarms, runs, stops
 from page_server import page_of
 
@@ -299,6 +300,38 @@ def test_failing_backups():
     check(causes - set(known) == {"other"}, "a cause of failed backups has no text")
 
 
+def test_a_date_is_closed_twice():
+    date = "2031-07-01"
+    with Dated(begins="2031-06-30 12:00") as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        f.pass_to(date)
+        f.signed(date)
+        f.agree()
+        backup = back_up(f)
+        lu.stop()
+        hq.ctl("days", "close", date)
+        f.agree()
+        fr.stop()
+        restore(f, backup)
+        lu.start()
+        f.agree()
+        recover(f)
+        f.pass_to(date + " 00:30")  # HQ stops waiting for an earlier result
+        hq.ctl("days", "close", date)
+        fr.start()
+        wait_for_alarm(hq, "closed-twice")
+        with browser_of(hq) as browser:
+            for language, text in (("fr", "deux résultats pour le 1"),
+                                   ("es", "dos resultados para el 1 jul 2031"),
+                                   ("en", "two results for Jul 1, 2031")):
+                browser.speak(language)
+                browser.open("status")
+                browser.sees(".alarms", text)
+            browser.open("day/" + date)
+            browser.sees("main", "Headquarters signed two results for this date")
+            browser.sees("main", "Closed twice")
+
+
 def test_a_backup_is_due():
     """A backup on the same disk is not enough.  The status page still tells the sync state."""
     with Dated(begins="2031-06-02 12:00") as f:
@@ -318,4 +351,4 @@ def test_a_backup_is_due():
 if __name__ == "__main__":
     run(test_every_code_has_a_text, test_refusals_have_causes, test_problems_in_french,
         test_a_stopped_source, test_a_finding_leads_to_its_member, test_failing_backups,
-        test_a_backup_is_due)
+        test_a_date_is_closed_twice, test_a_backup_is_due)
