@@ -12,6 +12,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/members/death.h"
 #include "proto/members/tally.h"
 
 static struct member_facts read_row(const struct change *row, struct slice out[TIERS_ALL])
@@ -60,6 +61,28 @@ bool counting_is_member(struct node *node, const struct change *row)
            link_facts_person(node, hq_id).status == MEMBER_ACTIVE;
 }
 
+/* Take back a joining, a lapse or a death that has come after the count. */
+static enum member_status status_at_count(const struct change *row, enum member_status status,
+                                          const struct tally *tally, int32_t grace_days)
+{
+    const struct slice values[TIERS_ALL] = { row->value[TIER_FEDERATION], row->value[TIER_HQ] };
+    const struct death_mark death = death_mark_of(history_text(values, DEATH_MARK_FIELD));
+
+    if (row->seq <= tally->seq)
+        return status;
+    if (join_dates_of(values) >= tally->date)
+        return MEMBER_PENDING;
+    if (status == MEMBER_LAPSED && !ends_before(values, "expires", tally->date - grace_days))
+        return MEMBER_ACTIVE;
+    if (!death_mark_says_died(death))
+        return status;
+    /* HQ may have heard late of a death that a chapter had recorded before the date. */
+    const bool is_later = death.time_s >= (uint64_t)date_midnight(tally->date) ||
+                          application_version(values[TIER_HQ]) > tally->seq;
+
+    return is_later ? death.former : status;
+}
+
 enum status counting_walk(struct node *node, const struct counting *counting,
                           counting_visit *visit, void *context)
 {
@@ -74,6 +97,9 @@ enum status counting_walk(struct node *node, const struct counting *counting,
         if (facts.status == MEMBER_PENDING && counting->feed != node->feeds->own &&
             join_dates_has_begun(values, counting->date))
             facts.status = MEMBER_ACTIVE;
+        if (counting->counted != NULL)
+            facts.status =
+                status_at_count(&scan.row, facts.status, counting->counted, grace_days);
         if (facts.kind == KIND_NONE || facts.status != MEMBER_ACTIVE)
             continue;
         if (counting->feed == node->feeds->own &&

@@ -9,6 +9,7 @@
 #include "proto/members/breakdown.h"
 
 struct node;
+struct tally;
 struct tally_record;
 
 struct counting {
@@ -19,6 +20,8 @@ struct counting {
      * which is `date` except in an estimate. */
     int32_t homes_on;
     bool paid_up;
+    /* If not NULL, take the rows that have changed since this tally as they probably were. */
+    const struct tally *counted;
 };
 
 /* Why somebody should look at a counted member.  The values are stored. */

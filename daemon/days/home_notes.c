@@ -9,11 +9,13 @@
 #include "daemon/days/checked.h"
 #include "daemon/days/counted_lists.h"
 #include "daemon/days/home_finder.h"
+#include "daemon/days/home_rebuild.h"
 #include "daemon/days/home_revision.h"
 #include "daemon/days/home_rule.h"
 #include "daemon/days/shares.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/member_scan.h"
+#include "daemon/records/restored.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
@@ -116,6 +118,7 @@ struct choosing {
     struct id_table persons;
     struct id_table expired; /* the ids of those who are not paid up */
     struct mp_writer shares, entries, homes;
+    struct mp_writer *rows; /* NULL, or for home_rebuild() */
 };
 
 static void choosing_done(struct choosing *choosing)
@@ -126,6 +129,9 @@ static void choosing_done(struct choosing *choosing)
     mp_writer_done(&choosing->shares);
     mp_writer_done(&choosing->entries);
     mp_writer_done(&choosing->homes);
+    for (size_t i = 0; choosing->rows != NULL && i < ORIGINS_MAX; i++)
+        mp_writer_done(&choosing->rows[i]);
+    free(choosing->rows);
 }
 
 /* Read the facts at HQ's count.  Returns NOT_FOUND if HQ has none for this opening. */
@@ -246,36 +252,85 @@ static enum status revise_list(struct node *node, const struct day_terms *terms,
     return OK;
 }
 
-enum status home_notes_choose(struct node *node, struct day *day)
+static enum status write_shares(struct node *node, int32_t date, struct choosing *choosing)
 {
-    CLEANUP(choosing_done) struct choosing choosing = { .rule.first = NULL };
-    const struct day_terms *terms = &day->result.terms;
-    struct home_facts *facts = &choosing.rule.facts;
-    enum status status = read_facts(node, terms->date, &choosing);
+    enum status status;
 
-    for (size_t i = 0; i < facts->chapter_count && status == OK; i++)
-        status = take_signed(node, day, &facts->chapters[i]);
-    if (status != OK || (status = take_deaths(node, terms->date, &choosing)) != OK ||
-        (status = home_rule_prepare(&choosing.rule)) != OK ||
-        (status = home_rule_write_shares(&choosing.rule, &choosing.shares)) != OK)
-        return status == NOT_FOUND ? OK : status;
-    const struct slice shares = mp_writer_bytes(&choosing.shares);
+    if ((status = take_deaths(node, date, choosing)) != OK ||
+        (status = home_rule_prepare(&choosing->rule)) != OK)
+        return status;
+    return home_rule_write_shares(&choosing->rule, &choosing->shares);
+}
+
+static enum status keep_choice(struct node *node, struct day *day, struct choosing *choosing)
+{
+    const struct day_terms *terms = &day->result.terms;
+    const struct slice shares = mp_writer_bytes(&choosing->shares);
     const bool has_same_shares = shares_match(&day->result.shares, shares);
+    enum status status;
 
     /* After a restore, the notes can give other homes than the signed ones, which stay. */
     if (day->closed && !has_same_shares)
         return OK;
-    if ((status = revise_list(node, terms, &choosing)) == OK &&
-        (status = counted_lists_replace_own(node, terms->date, &choosing.entries,
-                                            &choosing.homes)) == OK)
-        status = rolls_withhold(node, terms->date, &choosing.expired);
+    if ((status = revise_list(node, terms, choosing)) == OK &&
+        (status = counted_lists_replace_own(node, terms->date, &choosing->entries,
+                                            &choosing->homes)) == OK)
+        status = rolls_withhold(node, terms->date, &choosing->expired);
     if (status != OK && status != NOT_FOUND)
         return status;
     if (has_same_shares)
         return day->closed ? forget(node, terms->date) : OK;
     day->result.shares = shares_id_of(shares);
-    status = ledger_put_shares(node, &choosing.opening.record, &day->result.shares);
+    status = ledger_put_shares(node, &choosing->opening.record, &day->result.shares);
     return status == OK ? shares_keep(node, shares) : status;
+}
+
+/* Returns NOT_FOUND if HQ has no notes. */
+static enum status choose_by_notes(struct node *node, struct day *day)
+{
+    CLEANUP(choosing_done) struct choosing choosing = { .rule.first = NULL };
+    const int32_t date = day->result.terms.date;
+    struct home_facts *facts = &choosing.rule.facts;
+    enum status status = read_facts(node, date, &choosing);
+
+    for (size_t i = 0; i < facts->chapter_count && status == OK; i++)
+        status = take_signed(node, day, &facts->chapters[i]);
+    if (status != OK || (status = write_shares(node, date, &choosing)) != OK)
+        return status;
+    return keep_choice(node, day, &choosing);
+}
+
+static enum status choose_without_notes(struct node *node, struct day *day)
+{
+    CLEANUP(choosing_done) struct choosing choosing = { .rule.first = NULL };
+    const struct tally_record *opening = &choosing.opening.record;
+    const int32_t date = day->result.terms.date;
+    bool is_sure = false;
+    enum status status;
+
+    if ((choosing.rows = calloc(ORIGINS_MAX, sizeof *choosing.rows)) == NULL)
+        return NO_MEMORY;
+    if ((status = ledger_get(node, date, "hq", LEDGER_FIRST, &choosing.opening)) != OK ||
+        (status = home_rebuild(node, day, opening, &choosing.rule, choosing.rows, &is_sure)) !=
+            OK ||
+        (status = write_shares(node, date, &choosing)) != OK)
+        return status;
+    /* The signed shares can confirm doubtful facts. */
+    if (!is_sure && !shares_match(&opening->shares, mp_writer_bytes(&choosing.shares)))
+        return MISMATCH;
+    return keep_choice(node, day, &choosing);
+}
+
+enum status home_notes_choose(struct node *node, struct day *day)
+{
+    const uint64_t midnight_s = (uint64_t)date_midnight(day->result.terms.date);
+    const enum status status = choose_by_notes(node, day);
+
+    if (status != NOT_FOUND)
+        return status;
+    if (!day->result.shares.exists || restored_get(node).went_back_s < midnight_s)
+        return OK;
+    return choose_without_notes(node, day);
 }
 
 /* --- following the tallies ---------------------------------------------------------------- */
@@ -353,7 +408,7 @@ static enum status follow(struct node *node, struct day *day, const char *origin
         if (strcmp(code, "hq") != 0 && (is_own || strcmp(code, origin) == 0))
             status = note_signed(node, date, code, &is_due, work);
     }
-    return status == OK && is_due ? home_notes_choose(node, day) : status;
+    return status == OK && is_due ? choose_by_notes(node, day) : status;
 }
 
 enum status home_notes_follow(struct node *node, const struct day *day, size_t index,

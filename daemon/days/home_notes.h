@@ -22,8 +22,8 @@ enum status home_notes_open(struct node *node, const struct day_terms *terms,
  * `*work`. */
 enum status home_notes_follow(struct node *node, const struct day *day, size_t index,
                               uint64_t *work) MUST_CHECK;
-/* Choose the homes by the tallies that apply to `day`, and update its shares.  If a restore has
- * lost the notes, the shares stay as they are. */
+/* Choose the homes by the tallies that apply to an open `day`, and update its shares.  Returns
+ * MISMATCH if a restore has lost the notes, and HQ cannot rebuild them (home_rebuild.h). */
 enum status home_notes_choose(struct node *node, struct day *day) MUST_CHECK;
 
 #endif

@@ -10,7 +10,7 @@ from dues_linked_test import RATES, by_chapter
 from federation import BIN, main
 from former import former_programs
 from homes_test import homes_of_voters, join
-from hq_restore_test import recover, restore
+from hq_restore_test import back_up, recover, restore
 from open_merger_test import offers
 from voters_test import DAY, PAID, UNPAID, add, settle
 
@@ -89,6 +89,50 @@ def test_decisions_that_arrive_late():
             node.ctl("counts", "certificate", DAY, "-o", path, "--detailed")
             equal(by_chapter(node.json("certificate", path), "amount"), {**wanted, "hq": None})
         equal(bytes_of(paths[de]), bytes_of(paths[fr]))
+
+
+def test_a_restore_loses_the_notes():
+    """HQ's backup is from before two dates, and de is offline with approvals on both."""
+    later = "2032-01-05"
+    with Dated(begins="2031-12-20 12:00") as f:
+        hq, de, fr = f.hq, f.join("de"), f.join("fr")
+        hq.ctl("members", "year", "grace_days=0")
+        for date in DAY, later:
+            hq.ctl("days", "declare", date, *RATES)
+        at_de = {name: linked(de, sign_up(hq, name, "de", **PAID))["id"]
+                 for name in ("Approved", "After")}
+        join(f, "Lapses", fr, expires="2032-01-02")
+        dies, leaves = join(f, "Dies", fr, **PAID), join(f, "Leaves", fr, **PAID)
+        settle(f)
+        backup = back_up(f)
+        hq.stop()
+        set_status(de, "active", at_de["Approved"])
+        f.pass_to(DAY + " 09:00")
+        set_status(de, "active", at_de["After"])
+        de.stop()
+        hq.start()
+        f.signed(DAY, missing=["de"])
+        f.pass_to(later + " 09:00")
+        f.signed(later, missing=["de"])
+        f.agree()
+        restore(f, backup)
+        recover(f)
+        f.hurry_to(f.now() + 60)
+        de.start()
+        f.signed(later)
+        hq.ctl("members", "edit", dies, "deceased=yes")
+        join(f, "New", fr, joined=later, **PAID)
+        hq.ctl("days", "close", DAY)
+        f.agree()
+        for node in hq, de:
+            equal(by_chapter(node.json("dues", DAY), "amount"), {"de": 1000, "fr": 3000})
+
+        # Nothing says whether these edits came before the date or after it.
+        for edit in "status=left", "status=active applies_to=de":
+            hq.ctl("members", "edit", leaves, *edit.split())
+            refused(hq, ["days", "close", later], "cannot tell which chapter pays")
+        hq.ctl("days", "declare", later, "--currency", "EUR", "--rate", "individual=0")
+        hq.ctl("days", "close", later)
 
 
 def test_the_receiver_of_a_merger_is_the_home():
@@ -171,5 +215,5 @@ def test_one_end_date_decides_the_vote_and_the_bill():
 
 
 if __name__ == "__main__":
-    main(test_decisions_that_arrive_late, test_the_receiver_of_a_merger_is_the_home,
-         test_one_end_date_decides_the_vote_and_the_bill)
+    main(test_decisions_that_arrive_late, test_a_restore_loses_the_notes,
+         test_the_receiver_of_a_merger_is_the_home, test_one_end_date_decides_the_vote_and_the_bill)

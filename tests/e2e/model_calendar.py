@@ -2,6 +2,7 @@
 """What HQ's treasurer does in model_test.py: declare classes and count dates, and close them."""
 
 import model_checks as checks
+from control import Refused
 from membership_model import DAY, HQ, KINDS, Terms
 
 CLASSES = ("student", "senior", "fellow", "honorary")
@@ -115,19 +116,38 @@ class Calendar:
             m.member_class != m.person.at[m.office].member_class
             for m in members if m.office != dissolved)
 
+    def close_with_dues(self, date):
+        """Return False if a restored HQ has lost the homes, and closes only without dues."""
+        try:
+            self.f.hq.ask("days.close", date=str(date))
+            return True
+        except Refused as refused:
+            if "cannot tell which chapter pays" not in refused.error:
+                raise
+        self.seen["dues refused after a restore"] += 1
+        terms = self.declared[date]
+        terms.rates = dict.fromkeys(terms.rates, 0)
+        self.declare(date)
+        self.f.hq.ask("days.close", date=str(date))
+        return False
+
     def close(self, count):
         terms = self.declared.get(count.date)
         checks.compare_tallies(self.w, count, terms, self.f.signed(str(count.date)))
         if terms and self.w.chance(0.3):
             self.set_rates(count.date)
             self.seen["changed rate"] += 1
-        self.f.hq.ask("days.close", date=str(count.date))
+        has_dues = self.close_with_dues(count.date)
         self.closed.append(count)
         if terms:
             checks.wait_for_copies(self.w)
             if terms.purpose == "election":
                 checks.compare_election(self.w, count, terms)
-            checks.compare_dues(self.w, count, terms)
+            if has_dues:
+                checks.compare_dues(self.w, count, terms)
+            else:
+                self.w.unknown.add("dues for %s" % count.date)
+                self.random.choice(self.w.chapters())  # as in the history without the loss
             for member in count.members:
                 self.note_features(member, terms)
 

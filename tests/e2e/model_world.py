@@ -54,6 +54,7 @@ class World(contextlib.ExitStack):
         self.fixed_grace = set()  # the offices that never change their grace period
         self.endless = set()  # the people whose membership had no end, as last compared
         self.results = {}  # what a lost disk must not change
+        self.unknown = set()  # the results that the node then refuses to give
         self.lost_rolls = set()  # (office, date), as an alarm has named them
 
     def configure(self, node):

@@ -94,6 +94,7 @@ const texts = new Map(Object.entries({
     "figures-missing": _("Some chapters have not sent their figures yet."),
     "grace-unset": _("Choose a grace period first, under Settings."),
     "has-signed": _("A chapter ({chapter}) has just sent its figures and can no longer be left out."),
+    "homes-lost": _("Headquarters was restored from a backup made before this date, and members have changed since. It cannot tell which chapter pays for whom. Set a new count date for the dues. You can close this one with rates of 0."),
     "no-count": _("There is no count for this date."),
     "no-details": _("This date was closed without figures by class."),
     "no-dues": _("There are no dues for this date."),

@@ -211,13 +211,31 @@ static enum status check_dues(struct request *request, const struct day *day)
                           "date is still open.");
 }
 
+static bool bills_members(const struct day_terms *terms)
+{
+    bool bills = false;
+
+    for (int kind = 0; kind < KINDS; kind++)
+        bills |= terms->rates[kind] != 0;
+    for (size_t i = 0; i < terms->class_rate_count; i++)
+        bills |= terms->class_rates[i].rate != 0;
+    return bills;
+}
+
 /* A chapter that is left out loses its say in the homes, so they are chosen for this
  * request. */
 static enum status choose_homes(struct request *request, struct day *day)
 {
     const enum status status = home_notes_choose(request->node, day);
 
-    return status == OK ? OK : request_store_error(request, status);
+    if (status == MISMATCH && bills_members(&day->result.terms))
+        return request_refuse(
+            request, REFUSAL("homes-lost"), REFUSED,
+            "enter any lost values that chapterctl status names, and try again. Otherwise "
+            "declare a new count date for the dues. You can close this one with rates of 0",
+            "HQ was restored from a backup made before this date, and members have changed "
+            "since. It cannot tell which chapter pays for whom. The count date is still open.");
+    return status == OK || status == MISMATCH ? OK : request_store_error(request, status);
 }
 
 static enum status close_day(struct request *request, struct day *day, struct mp_writer *writer)
@@ -267,7 +285,10 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
     status = close_day(request, &held.day, writer);
     /* A date that stays open goes by all its tallies again. */
     if (!node->turn->failed && ARGUMENT(request, without)->given &&
-        ledger_get_day(node, date, &held) == OK && !held.day.closed)
-        (void)turn_check(node, home_notes_choose(node, &held.day));
+        ledger_get_day(node, date, &held) == OK && !held.day.closed) {
+        const enum status chosen = home_notes_choose(node, &held.day);
+
+        (void)turn_check(node, chosen == MISMATCH ? OK : chosen);
+    }
     return status;
 }
