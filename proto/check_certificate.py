@@ -236,8 +236,10 @@ class Certificate:
                 need(of == tally_hash and are_valid(rows) and
                      by_kind(rows) == by_kind(self.billed[code]), "a breakdown is wrong")
                 self.billed[code] = rows
+        self.members = sum(row[3] for rows in self.billed.values() for row in rows if row[2] == 0)
+        for code in self.mergers if self.paid_up else ():  # they have paid only here (R23.39)
+            self.billed[code] = [[*row[:2], 0, *row[3:]] for row in self.billed[code]]
         unlinked = [row for rows in self.billed.values() for row in rows if row[2] == 0]
-        self.members = sum(by_kind(unlinked))
         self.voters = by_kind([[kind, name, 0, count - expired * self.paid_up] for
                                kind, name, _, count, expired in unlinked if name not in no_vote])
         need(chain == listed and self.memberships - self.members == (ending[0] if ending else 0),

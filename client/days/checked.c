@@ -86,6 +86,7 @@ static bool add_incoming(const struct certificate *certificate, const char *code
         if (strcmp(certificate->tallies[i].into, code) != 0)
             continue;
         (void)certificate_breakdown(certificate, i, &incoming);
+        tally_take_paid(&certificate->tallies[i], &certificate->result.terms, &incoming);
         fits &= breakdown_add(billed, &incoming);
     }
     return fits;

@@ -61,6 +61,22 @@ enum status matching_check_keys(struct node *node, const struct id_table *keys)
     return status == NOT_FOUND ? OK : status;
 }
 
+/* Check whether two members have one link because of a merger, and not of a merge at HQ. */
+static bool met_in_merger(struct node *node, const uint8_t one[ID_SIZE],
+                          const uint8_t other[ID_SIZE])
+{
+    const uint64_t seqs[] = { relinks_followed_at(node, one),
+                              relinks_followed_at(node, other) };
+    const uint64_t followed = seqs[0] > seqs[1] ? seqs[0] : seqs[1];
+    struct relink_row rows[2];
+
+    if (!relinks_read_row(node, one, &rows[0]) || !relinks_read_row(node, other, &rows[1]) ||
+        memcmp(rows[0].hq_id, rows[1].hq_id, ID_SIZE) != 0)
+        return false;
+    return merge_came_in_merger(node, one, followed) ||
+           merge_came_in_merger(node, other, followed);
+}
+
 static enum status unite(struct node *node, const uint8_t keep[ID_SIZE],
                          const uint8_t other[ID_SIZE])
 {
@@ -68,6 +84,7 @@ static enum status unite(struct node *node, const uint8_t keep[ID_SIZE],
     struct write_result result;
     const enum status status = link_may_write(node) ? transfers_make_room(node) : REFUSED;
 
+    merge.in_merger = met_in_merger(node, keep, other);
     merge.has_facts =
         relinks_followed_at(node, keep) != 0 || relinks_followed_at(node, other) != 0;
     return status == OK ? merge_members(node, &merge, keep, other, HISTORY_BY_HQ, &result)

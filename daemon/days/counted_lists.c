@@ -458,16 +458,17 @@ enum status counted_lists_remove(struct node *node, const struct tally *tally,
 
     mp_writer_init_heap(&entries, UINT32_MAX);
     for (size_t i = 0; i < list.count; i++) {
-        const struct counted_entry *entry = &list.entries[i];
+        struct counted_entry entry = list.entries[i];
         const enum status status =
-            entry->flags & ENTRY_ERASED ? NOT_FOUND : pick(context, entry);
+            entry.flags & ENTRY_ERASED ? NOT_FOUND : pick(context, &entry);
 
         if (status == NOT_FOUND)
-            mp_write_raw(&entries, slice_of(entry, sizeof *entry));
+            mp_write_raw(&entries, slice_of(&entry, sizeof entry));
         else if (status != OK)
             return status;
     }
-    *out_changed = entries.size != list.count * sizeof *list.entries;
+    *out_changed = !slice_equal(mp_writer_bytes(&entries),
+                                slice_of(list.entries, list.count * sizeof *list.entries));
     return *out_changed
                ? put_list(node, name_of(tally->date, tally->code, true, name), &entries)
                : OK;

@@ -16,6 +16,7 @@ struct change;
 #define ENTRY_UNDATED 4u      /* HQ saw neither an end date nor "for life" */
 #define ENTRY_NAMELESS 8u     /* HQ saw no name */
 #define ENTRY_UNBILLED 16u    /* HQ's member without a home */
+#define ENTRY_AT_RECEIVER 16u /* in a merger instead: the receiver counts them as expired */
 #define ENTRY_ERASED 32u      /* only the kind and ENTRY_VOTES remain */
 #define ENTRY_UNCERTAIN 64u   /* HQ saw the member only before or after the count */
 #define ENTRY_PAST_GRACE 128u /* expired, and the grace period was over */
@@ -60,8 +61,8 @@ enum status counted_lists_forget_own(struct node *node, int32_t date) MUST_CHECK
 struct counted_list counted_lists_get(struct node *node, const struct tally *tally,
                                       enum ledger_slot slot);
 /* Remove the entries for which `pick` returns OK from HQ's own list of a chapter.  It returns
- * NOT_FOUND for the others, and is not asked about erased people. */
-typedef enum status counted_pick(void *context, const struct counted_entry *entry);
+ * NOT_FOUND for the others, whose flags it may change.  It is not asked about erased people. */
+typedef enum status counted_pick(void *context, struct counted_entry *entry);
 enum status counted_lists_remove(struct node *node, const struct tally *tally,
                                  counted_pick *pick, void *context,
                                  bool *out_changed) MUST_CHECK;

@@ -61,10 +61,12 @@ static bool will_count(const struct change *row, struct standing_terms terms)
                             history_date(values, "expires", LAPSE_NEVER)) != LAPSE_DUE;
 }
 
-static struct standing_terms terms_of(const struct gathering *gathering, uint32_t feed)
+static struct standing_terms terms_of(const struct gathering *gathering, uint32_t feed,
+                                      uint32_t billed)
 {
-    return (struct standing_terms){ year_of_feed(gathering->finder.node, feed),
-                                    gathering->counting->date, gathering->counting->homes_on };
+    return (struct standing_terms){ year_of_feed(gathering->finder.node, billed),
+                                    gathering->counting->date, gathering->counting->homes_on,
+                                    billed != feed };
 }
 
 /* These are the likenesses about which a chapter asks its operator (matching.c). */
@@ -74,7 +76,7 @@ static enum status index_likenesses(struct gathering *gathering, uint32_t feed)
 {
     CLEANUP(member_scan_close)
     struct member_scan scan = member_scan_feed(gathering->finder.node, feed);
-    const struct standing_terms terms = terms_of(gathering, feed);
+    const struct standing_terms terms = terms_of(gathering, feed, feed);
     struct slice values[TIERS_ALL];
     uint8_t key[ID_SIZE];
 
@@ -249,7 +251,7 @@ static enum status add_rows(struct gathering *gathering, uint32_t feed, uint32_t
 {
     struct home_finder *finder = &gathering->finder;
     CLEANUP(member_scan_close) struct member_scan scan = member_scan_feed(finder->node, feed);
-    const struct standing_terms terms = terms_of(gathering, billed);
+    const struct standing_terms terms = terms_of(gathering, feed, billed);
     const char *receiver = finder->node->feeds->list[billed]->stored.origin;
 
     id_table_done(&finder->by_row);

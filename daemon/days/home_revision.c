@@ -199,7 +199,7 @@ enum status home_revision_write(struct node *node, const struct home_facts *fact
                                  .facts = facts,
                                  .chapter = chapter,
                                  .signed_seq = tally->seq,
-                                 .terms = { chapter->year, tally->date, tally->date },
+                                 .terms = { chapter->year, tally->date, tally->date, false },
                                  .out = out };
     CLEANUP(member_scan_close)
     struct member_scan scan = member_scan_feed(node, feeds_find(node, chapter->code));

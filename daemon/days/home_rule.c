@@ -87,8 +87,9 @@ static struct standing standing_at(const struct home_rule *rule, size_t person,
         if (fact->type != FACT_LINKED || strcmp(rule->chain[at].chapter->billed, code) != 0)
             continue;
         if (fact->level > standing.level)
-            standing.level = fact->level;
-        standing.has_end |= (fact->flags & FACT_HAS_END) != 0;
+            standing = (struct standing){ .level = fact->level };
+        if (fact->level == standing.level)
+            standing.has_end |= (fact->flags & FACT_HAS_END) != 0;
     }
     return standing;
 }

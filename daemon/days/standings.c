@@ -30,7 +30,7 @@ static enum standing_level level_of(const struct change *row, const struct chang
                                     struct standing_terms terms, enum member_status shown)
 {
     const enum member_status status =
-        link_facts_status(record, row, terms.year, terms.active_on);
+        link_facts_status(record, row, terms.year, terms.active_on, terms.is_on_the_way);
 
     if (status == MEMBER_SUSPENDED)
         return STANDING_SUSPENDED;
@@ -39,7 +39,8 @@ static enum standing_level level_of(const struct change *row, const struct chang
     if (status != MEMBER_ACTIVE)
         return shown == MEMBER_PENDING ? STANDING_PENDING : STANDING_LEFT;
     terms.year.grace_days = 0;
-    return link_facts_status(record, row, terms.year, terms.date) == MEMBER_ACTIVE
+    return link_facts_status(record, row, terms.year, terms.date, terms.is_on_the_way) ==
+                   MEMBER_ACTIVE
                ? STANDING_PAID
                : STANDING_IN_GRACE;
 }
@@ -142,7 +143,7 @@ enum status standings_note(struct node *node, int32_t date)
     struct member_scan scan = member_scan_feed(node, node->feeds->own);
     CLEANUP(mp_writer_done) struct mp_writer marks = { 0 };
     CLEANUP(mp_writer_done) struct mp_writer value = { 0 };
-    const struct standing_terms terms = { year_of(node), date, date };
+    const struct standing_terms terms = { year_of(node), date, date, false };
     char name[META_NAME_SIZE];
 
     mp_writer_init_heap(&marks, UINT32_MAX);

@@ -33,7 +33,8 @@ struct standing {
 struct standing_terms {
     struct year year; /* the chapter's */
     int32_t date;
-    int32_t active_on; /* `date`, except in an estimate */
+    int32_t active_on;  /* `date`, except in an estimate */
+    bool is_on_the_way; /* the rows are a dissolved chapter's, and `year` is the receiver's */
 };
 
 /* Get the standing of a row, given the person's active record at HQ. */

@@ -264,7 +264,7 @@ enum status voters_list(struct node *node, const struct day *day, struct voters 
 
         if (list.is_damaged)
             return STORE_DAMAGED;
-        breakdown_voters(terms, &tally.record.claimed, signed_voters);
+        tally_voters(&tally.record.tally, terms, &tally.record.claimed, signed_voters);
         chapter->signed_count = count_signed(terms, &tally.record, list, signed_voters);
         chapter->withholds =
             chapter->signed_count != 0 && (lacks_dates || withholds_names(node, feed, list));

@@ -11,6 +11,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/members/life.h"
 
 #include <string.h>
 
@@ -114,6 +115,23 @@ bool link_facts_ended_by(struct node *node, const struct change *member, int32_t
            end + year_grace(year_of_feed(node, feeds_find(node, "hq"))) < date;
 }
 
+void link_facts_take_over_term(struct layers *layers, const struct slice before[TIERS_ALL],
+                               enum fee fee, bool arrives)
+{
+    struct layer_field *expires = layers_edit(layers, "expires");
+    struct layer_field *status = layers_edit(layers, "status");
+    const enum member_status answer = member_status_of(status->own);
+
+    if (link_hq_charges(fee, expires->hq) || layers_get(layers, LIFE_FIELD).own.size != 0 ||
+        !hq_link_is_linked(hq_link_of(history_text(before, HQ_LINK_FIELD))) ||
+        answer == MEMBER_PENDING || answer == MEMBER_LEFT)
+        return;
+    if (history_field(before, slice_of_text(LAYER_OWN "expires")).size != 0)
+        expires->own = history_text(before, "expires");
+    if (arrives && member_status_of(history_text(before, "status")) == MEMBER_ACTIVE)
+        status->own = slice_of_text("active");
+}
+
 /* --- at HQ -------------------------------------------------------------------------------- */
 
 const char *link_facts_receiver(const struct node *node, const char *code)
@@ -170,7 +188,7 @@ bool link_facts_is_ahead(const struct change *record, const struct change *membe
 }
 
 enum member_status link_facts_status(const struct change *record, const struct change *member,
-                                     struct year year, int32_t date)
+                                     struct year year, int32_t date, bool is_on_the_way)
 {
     const struct slice at_hq[TIERS_ALL] = { record->value[TIER_FEDERATION],
                                             record->value[TIER_HQ] };
@@ -192,6 +210,8 @@ enum member_status link_facts_status(const struct change *record, const struct c
     if (state.dropped && link_facts_is_ahead(record, member))
         return MEMBER_LEFT;
     layers_read(values, &layers);
+    if (is_on_the_way)
+        link_facts_take_over_term(&layers, values, year.fee, true);
     layers_edit(&layers, "kind")->hq = history_text(at_hq, "kind");
     if (!state.known || !link_facts_is_ahead(record, member))
         layers_edit(&layers, "expires")->hq = history_text(at_hq, "expires");

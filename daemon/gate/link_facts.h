@@ -45,8 +45,15 @@ bool link_facts_applied(const struct node *node, struct slice value, const char 
  * case. */
 bool link_facts_is_ahead(const struct change *record, const struct change *member);
 /* HQ: Return the status that the linked member of a named chapter has on a date, by the present
- * record.  `year` is the chapter's.  A member who counts at the chapter instead gives NONE. */
+ * record.  `year` is the chapter's.  A member who counts at the chapter instead gives NONE.
+ * One who is on the way in a merger is judged as they will arrive, by the receiver's `year`. */
 enum member_status link_facts_status(const struct change *record, const struct change *member,
-                                     struct year year, int32_t date);
+                                     struct year year, int32_t date, bool is_on_the_way);
+
+/* If a chapter with this fee begins to charge a member, let the member keep the end date that
+ * the row `before` showed.  The chapter has none, or only an outdated one.  A member who
+ * `arrives` in a merger also stays active. */
+void link_facts_take_over_term(struct layers *layers, const struct slice before[TIERS_ALL],
+                               enum fee fee, bool arrives);
 
 #endif

@@ -80,6 +80,19 @@ static struct slice own_fields(const struct mp_writer *fields, struct chapter_vi
 
 /* --- planning ----------------------------------------------------------------------------- */
 
+static bool shows_end(const struct mp_writer *fields)
+{
+    return mp_map_text(mp_writer_bytes(fields), "expires").size != 0;
+}
+
+/* Where HQ's end date applies, the chapters' own dates end no membership. */
+static enum merge_occasion occasion_of(const struct merge *merge)
+{
+    return merge->in_merger && !(shows_end(&merge->keep) && shows_end(&merge->other))
+               ? MERGE_IN_MERGER
+               : MERGE_OF_RECORDS;
+}
+
 /* `other` is NULL for a member who has yet to arrive. */
 static enum status plan(struct node *node, struct merge *merge, const uint8_t keep[ID_SIZE],
                         const uint8_t *other, struct write_result *result)
@@ -104,7 +117,7 @@ static enum status plan(struct node *node, struct merge *merge, const uint8_t ke
     mp_writer_init_heap(&merge->merged, FIELDS_SIZE_MAX);
     const unsigned warnings =
         merge_fields(node, own_fields(&merge->keep, &rooms[0]),
-                     own_fields(&merge->other, &rooms[1]), false, &merge->edit);
+                     own_fields(&merge->other, &rooms[1]), occasion_of(merge), &merge->edit);
     struct write_op op = op_on(keep, &merge->edit);
 
     op.trial = true;
@@ -201,10 +214,22 @@ enum status merge_members(struct node *node, struct merge *merge, const uint8_t 
     return status == OK ? imports_put(node, &merge->bulk) : turn_check(node, status);
 }
 
+bool merge_came_in_merger(struct node *node, const uint8_t member[ID_SIZE], uint64_t seq)
+{
+    const struct trail_stop here = trail_here(node, member);
+    struct trail_stop former;
+    uint64_t arrived = 0;
+
+    return trail_arrival_seq(node, &here, &arrived) == OK && arrived > seq &&
+           trail_follow(node, RECORD_ARRIVAL, &here, &former) == OK &&
+           trail_find_dissolved(node, &here, &former);
+}
+
 enum status merge_arrival(struct node *node, const uint8_t keep[ID_SIZE],
                           const uint8_t arrived[ID_SIZE])
 {
-    CLEANUP(merge_done) struct merge merge = { 0 };
+    CLEANUP(merge_done)
+    struct merge merge = { .in_merger = merge_came_in_merger(node, arrived, 0) };
     struct write_result result;
     uint8_t kept[ID_SIZE];
     enum status status;
@@ -272,8 +297,8 @@ enum status merge_row(struct node *node, struct import *import, const struct wri
         out_result->status != OK)
         return status;
     mp_writer_init_heap(&merge.merged, FIELDS_SIZE_MAX);
-    const unsigned warnings =
-        merge_fields(node, op->fields, own_fields(&merge.keep, &room), true, &merge.merged);
+    const unsigned warnings = merge_fields(node, op->fields, own_fields(&merge.keep, &room),
+                                           MERGE_OF_ROW, &merge.merged);
 
     put.fields = mp_writer_bytes(&merge.merged);
     if ((status = merge.merged.status) == OK)

@@ -17,6 +17,7 @@ struct merge {
     struct mp_writer keep, other, merged;
     struct mp_writer edit; /* the change to the kept member */
     bool has_facts;        /* set this to publish those of merge_facts.h */
+    bool in_merger;        /* set this if one record has just come from a dissolved chapter */
     struct import bulk;    /* its number is 0 unless the merge was made */
 };
 
@@ -36,6 +37,8 @@ enum status merge_members(struct node *node, struct merge *merge, const uint8_t 
  * operator asked for it, the person keeps the new record. */
 enum status merge_arrival(struct node *node, const uint8_t keep[ID_SIZE],
                           const uint8_t arrived[ID_SIZE]) MUST_CHECK;
+/* Check whether a member has come from a dissolved chapter, after the change `seq`. */
+bool merge_came_in_merger(struct node *node, const uint8_t member[ID_SIZE], uint64_t seq);
 /* Merge a member into another who has come from the same membership in another way, if there is
  * one (R24.22). */
 enum status merge_second_arrival(struct node *node, const uint8_t arrived[ID_SIZE]) MUST_CHECK;

@@ -12,12 +12,17 @@
 #include "daemon/gate/membership.h"
 #include "daemon/own/fields.h"
 
+enum merge_occasion {
+    MERGE_OF_RECORDS,
+    MERGE_IN_MERGER, /* a merger has brought them together, and one shows no end date */
+    MERGE_OF_ROW     /* the preferred one is a row of a list */
+};
+
 /* Write the map of all fields of the result, with nil for one that must be deleted.  Both
- * arguments are valid maps of fields.  If the preferred one is a row of a list, the map has
- * only the fields of the row, with its own status unless its end date loses.  Returns the
- * warnings, as in struct write_result. */
+ * arguments are valid maps of fields.  For a row, the map has only the fields of the row, with
+ * its own status unless its end date loses.  Returns the warnings, as in struct write_result. */
 unsigned merge_fields(struct node *node, struct slice preferred, struct slice other,
-                      bool is_row, struct mp_writer *writer);
+                      enum merge_occasion occasion, struct mp_writer *writer);
 /* Return a refusal if merging two records would break a link between HQ and a chapter.
  * Otherwise the result's status is OK. */
 struct write_result merge_fields_objection(struct slice preferred, struct slice other);

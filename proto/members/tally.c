@@ -321,3 +321,21 @@ struct slice tally_breakdown(const struct tally_record *record, struct breakdown
     breakdown_by_kind(record->tally.active, out);
     return SLICE_NONE;
 }
+
+void tally_take_paid(const struct tally *tally, const struct day_terms *terms,
+                     struct breakdown *breakdown)
+{
+    if (tally->into[0] == '\0' || !terms->paid_up)
+        return;
+    for (size_t i = 0; i < breakdown->count; i++)
+        memset(breakdown->lines[i].extra, 0, sizeof breakdown->lines[i].extra);
+}
+
+void tally_voters(const struct tally *tally, const struct day_terms *terms,
+                  const struct breakdown *breakdown, uint32_t out[KINDS])
+{
+    struct breakdown voting = *breakdown;
+
+    tally_take_paid(tally, terms, &voting);
+    breakdown_voters(terms, &voting, out);
+}

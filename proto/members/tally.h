@@ -84,5 +84,13 @@ enum status tally_record_read(struct slice value, struct tally_record *out) MUST
 /* Get the breakdown that applies to a record that was read, and return its envelope.  One that
  * is not valid is treated as missing (R23.25), and then the envelope is empty. */
 struct slice tally_breakdown(const struct tally_record *record, struct breakdown *out);
+/* R23.39: the linked members in a dissolved chapter's breakdown are those whom the receiver
+ * counts as expired.  On a date for paid-up members, unlink them, so that they vote and are
+ * billed. */
+void tally_take_paid(const struct tally *tally, const struct day_terms *terms,
+                     struct breakdown *breakdown);
+/* Count the voters in a tally's breakdown, including those. */
+void tally_voters(const struct tally *tally, const struct day_terms *terms,
+                  const struct breakdown *breakdown, uint32_t out[KINDS]);
 
 #endif

@@ -6,7 +6,7 @@ without HQ, after the date, and after the closing."""
 
 import model_checks as checks
 from control import rows
-from membership_model import HQ
+from membership_model import DAY, HQ
 
 
 class Merger:
@@ -17,12 +17,21 @@ class Merger:
         self.offers = {}  # name -> id, of those that are still open
         self.in_both = []
 
-    def prepare(self):
-        """The old chapter first removes its own members whom the new one would not accept."""
+    def ends_if_accepted_early(self, person, days):
+        """A running term replaces a membership without an end, but a past one does not."""
+        today = self.model.today
+        return self.model.has_no_end(person, self.old, self.new) and any(
+            own.expires and today <= own.expires < today + days * DAY
+            for own in filter(None, map(person.at.get, (self.old, self.new))))
+
+    def prepare(self, days):
+        """The old chapter first removes its own members whom the new one would not accept, and
+        those whose term would depend on the day of the acceptance."""
         for person in self.model.people:
             own, other = person.at.get(self.old), person.at.get(self.new)
             if own and (person.erased_at_hq or (person, self.new) in self.actions.barred
-                        or other and not (own.linked and other.linked)):
+                        or other and not (own.linked and other.linked)
+                        or self.ends_if_accepted_early(person, days)):
                 self.w.tell(person, self.old + " removes the person")
                 self.w.f.nodes[self.old].ctl("members", "remove", self.actions.id(person, self.old),
                                              "--confirm")
@@ -104,7 +113,7 @@ class Merger:
         """Pass that many days, which include an election."""
         history = self.history
         history.calendar.declare_election_within(days)
-        history.play([self.prepare])
+        history.play([lambda: self.prepare(days)])
         history.play([self.dissolve])
         history.cut_off(self.new, self.accept_without_hq)
         history.pass_days(days)

@@ -6,6 +6,7 @@ import csv
 
 import outsider
 import restores
+from applying import approve, sign_up
 from dated import Dated
 from federation import CLEARED, main, wait_until
 from support import equal
@@ -95,6 +96,66 @@ def test_each_member_counts_once():
         outsider.compare(hq, DAY)
 
 
+def test_two_terms_of_one_person():
+    """fr charges its own fee, and has an end date that has passed for everybody but Covered."""
+    dues_day = "2031-07-16"
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        declare(hq)
+        hq.ctl("days", "declare", DAY, "--for", "election", "--paid-up")
+        hq.ctl("days", "declare", dues_day, "--currency", "EUR", "--rate", "individual=10")
+        fr.ctl("members", "year", "fee=chapter")
+        add(fr, "Both", expires="2031-07-10", country="FR")
+        add(lu, "Both", country="LU")
+        # HQ's end date applies in lu, and goes along to fr.
+        covered = approve(lu, sign_up(hq, "Covered", "lu", expires=PAID))
+        lu.ctl("members", "edit", covered, "expires=2030-12-31")
+        # These have no end date in lu.
+        for name, fields in ("Early", {}), ("Mailless", {"email": None}), ("Late", {}):
+            person = sign_up(hq, name, "fr lu", **fields)
+            fr.ctl("members", "edit", approve(fr, person), "expires=2030-12-31")
+            approve(lu, person)
+        f.agree()
+        f.hq_has_all()
+        hq.ctl("chapters", "dissolve", "lu", "--into", "fr")
+        f.nodes.pop("lu").stop()
+        offered = offers(fr, 5)
+        for name in "Early", "Mailless":
+            fr.ctl("members", "transfers", "accept", offered[name])
+
+        def members():
+            return sorted((row["name"], row["status"])
+                          for row in fr.json("members", "list", "--chapter", "fr"))
+
+        f.hurry_until(lambda: len(fr.json("members", "transfers")) == 3 and len(members()) == 5,
+                      CLEARED, "the moves")
+        equal(members(), [("Both", "active"), ("Covered", "pending"), ("Early", "active"),
+                          ("Late", "lapsed"), ("Mailless", "active")])
+        f.pass_to(dues_day)
+        for date in DAY, dues_day:
+            f.signed(date)
+        f.hq_has_all(without=["lu"])
+        equal(owed(hq.ask("dues.estimate", date=dues_day)), {"fr": 5000})
+        hq.ctl("days", "declare", dues_day, "--paid-up")
+        for date in DAY, dues_day:
+            hq.ctl("days", "close", date)
+        equal(homes(hq), [(name, "fr") for name in
+                          ("Both", "Covered", "Early", "Late", "Mailless")])
+        equal(sorted(row["name"] for row in hq.json("days", "show", DAY, "--names")
+                     if row["doubt"] == "undated"), ["Early", "Late", "Mailless"])
+        f.agree()
+        for node in hq, fr:
+            day = node.json("days", "show", DAY)
+            equal((day["members"], day["voters"]["individuals"]), (5, 5))
+            equal(owed(node.json("dues", DAY)), {"fr": 15000})
+            equal(owed(node.json("dues", dues_day)), {"fr": 5000})
+            for by, rows in ("chapter", {"fr": 5}), ("country", {"FR": 1, "": 4}):
+                counts = node.json("counts", "--at", DAY, "--by", by)
+                equal({row["key"]: row["members"] for row in counts["rows"] if row["members"]},
+                      rows)
+        outsider.compare(hq, DAY)
+
+
 def test_hq_is_restored_after_the_members_have_moved():
     with Dated() as f:
         hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
@@ -141,5 +202,6 @@ def test_a_silent_chapter_is_counted_by_its_end_dates():
 
 
 if __name__ == "__main__":
-    main(test_each_member_counts_once, test_hq_is_restored_after_the_members_have_moved,
+    main(test_each_member_counts_once, test_two_terms_of_one_person,
+         test_hq_is_restored_after_the_members_have_moved,
          test_a_silent_chapter_is_counted_by_its_end_dates)

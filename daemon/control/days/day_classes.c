@@ -33,7 +33,7 @@ enum status day_classes_add_up(struct node *node, const struct day *day,
         day_hash_breakdown(hash, tally_breakdown(&entry.record, &breakdown));
         out->without[i] = !breakdown.known && breakdown.count != 0;
         out->sum.known &= breakdown_add(&out->sum, &breakdown);
-        breakdown_voters(&day->result.terms, &breakdown, voters);
+        tally_voters(&entry.record.tally, &day->result.terms, &breakdown, voters);
         for (int kind = 0; kind < KINDS; kind++)
             out->voters[kind] += voters[kind];
     }

@@ -155,7 +155,8 @@ static struct doubted judge(const struct search *search, size_t index, size_t at
                                .row = index,
                                .counted_in = search->day->tallies[index].code,
                                .entry = entry,
-                               .affects_dues = !(entry->flags & ENTRY_UNBILLED) };
+                               .affects_dues =
+                                   index != search->hq || !(entry->flags & ENTRY_UNBILLED) };
 
     if (entry->flags & ENTRY_ERASED)
         return doubted;

@@ -260,8 +260,10 @@ static enum status get_incoming(struct node *node, const struct day *day, size_t
     enum ledger_slot slot;
     enum status status = ledger_get_counting(node, day, index, &entry, &slot);
 
-    if (status == OK)
+    if (status == OK) {
         (void)tally_breakdown(&entry.record, out);
+        tally_take_paid(&entry.record.tally, &day->result.terms, out);
+    }
     if (status != NOT_FOUND || day->closed || feed == NO_PEER)
         return status;
     status =

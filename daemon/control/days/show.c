@@ -160,7 +160,7 @@ static void write_line(struct request *request, const struct day_terms *terms,
         is_signed(line) && day_classes_differ(request->node, terms, record, &hqs);
 
     (void)tally_breakdown(record, &breakdown);
-    breakdown_voters(terms, &breakdown, voters);
+    tally_voters(tally, terms, &breakdown, voters);
     for (size_t i = 1; i < COUNTRIES; i++)
         countries += record->figures.by_country[i][KIND_INDIVIDUAL - 1] != 0;
     if (tally->has_roll && line->held)

@@ -111,5 +111,6 @@ enum status known_person_plan(struct request *request, const struct transfer_vie
     if (status != OK)
         return status == NOT_FOUND ? refuse_unknown(request)
                                    : request_store_error(request, status);
+    merge->in_merger = view->old.dissolved[0] != '\0';
     return merge_plan_arrival(node, merge, keep, fields, out_result);
 }
