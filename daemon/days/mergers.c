@@ -104,7 +104,7 @@ static void subtract(const struct following *following, const struct counted_ent
     }
 }
 
-/* A linked member is left out of the total.  See tally_take_paid() for the vote and the bill. */
+/* The total leaves a linked member out.  tally_take_paid() gives them the vote and the bill. */
 static void make_linked(const struct following *following, struct counted_entry *entry)
 {
     struct breakdown_line *line = line_of(&following->record->claimed, entry->member_class);

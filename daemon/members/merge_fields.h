@@ -20,7 +20,8 @@ enum merge_occasion {
 
 /* Write the map of all fields of the result, with nil for one that must be deleted.  Both
  * arguments are valid maps of fields.  For a row, the map has only the fields of the row, with
- * its own status unless its end date loses.  Returns the warnings, as in struct write_result. */
+ * its own status unless its end date loses.  Returns the warnings, as in struct
+ * write_result. */
 unsigned merge_fields(struct node *node, struct slice preferred, struct slice other,
                       enum merge_occasion occasion, struct mp_writer *writer);
 /* Return a refusal if merging two records would break a link between HQ and a chapter.
