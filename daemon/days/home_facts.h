@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* home_facts.h - Gather at HQ the facts from which the homes of a count date follow (R23.32).
+/* home_facts.h - Describe the facts from which the homes of a count date follow (R23.32).
  *
  * HQ's side is fixed when HQ counts.  A chapter's side starts as what HQ then holds, and is
  * replaced by the state that the chapter has signed (home_revision.h).  The facts have no ids,
@@ -70,10 +70,6 @@ struct home_facts {
     struct home_chapter chapters[ORIGINS_MAX]; /* in the order of their codes */
 };
 
-/* Encode the facts as HQ holds them now.  `counting` is for HQ's feed, and has `homes_on`.
- * `out` is a writer on the heap. */
-enum status home_facts_gather(struct node *node, const struct counting *counting,
-                              struct mp_writer *out) MUST_CHECK;
 enum status home_facts_read(struct slice encoded, struct home_facts *out) MUST_CHECK;
 struct fact_list home_facts_list(struct slice encoded);
 

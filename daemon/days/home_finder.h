@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* home_finder.h - Find the members of HQ to whom a chapter's row belongs, and write the facts.
  *
- * home_facts.c does this when HQ counts, and home_revision.c when a tally arrives. */
+ * home_gathering.c does this when HQ counts, and home_revision.c when a tally arrives. */
 #ifndef CHAPTERD_DAYS_HOME_FINDER_H
 #define CHAPTERD_DAYS_HOME_FINDER_H
 

@@ -2,6 +2,7 @@
 /* home_rebuild.c - Gather the present facts, and look for changes that make them doubtful. */
 #include "daemon/days/home_rebuild.h"
 #include "daemon/days/home_finder.h"
+#include "daemon/days/home_gathering.h"
 #include "daemon/days/home_revision.h"
 #include "daemon/days/ledger.h"
 #include "daemon/own/typed_records.h"
@@ -191,7 +192,8 @@ enum status home_rebuild(struct node *node, const struct day *day,
     counting.homes_on = terms->date;
     counting.counted = &opening->tally;
     mp_writer_init_heap(&rule->gathered, UINT32_MAX);
-    if (status != OK || (status = home_facts_gather(node, &counting, &rule->gathered)) != OK ||
+    if (status != OK ||
+        (status = home_gathering_write(node, &counting, &rule->gathered)) != OK ||
         (status = home_facts_read(mp_writer_bytes(&rule->gathered), facts)) != OK)
         return status;
     if (!fits_opening(rule, opening, terms->paid_up))

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* home_revision.h - Bring the facts about a chapter's rows to the state that it has signed.
  *
- * HQ may have held an older or a newer state when it counted (home_facts.h).  home_notes.c
+ * HQ may have held an older or a newer state when it counted (home_gathering.h).  home_notes.c
  * calls this module once for each tally that arrives (R23.40). */
 #ifndef CHAPTERD_DAYS_HOME_REVISION_H
 #define CHAPTERD_DAYS_HOME_REVISION_H

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* home_rule.c - Go through a person's chapters in the order of their choice. */
 #include "daemon/days/home_rule.h"
+#include "daemon/days/home_gathering.h"
 #include "proto/bug.h"
 #include "proto/members/application.h"
 
@@ -57,7 +58,7 @@ enum status home_rule_gather(struct node *node, const struct counting *counting,
     enum status status;
 
     mp_writer_init_heap(&rule->gathered, UINT32_MAX);
-    if ((status = home_facts_gather(node, counting, &rule->gathered)) != OK ||
+    if ((status = home_gathering_write(node, counting, &rule->gathered)) != OK ||
         (status = home_facts_read(mp_writer_bytes(&rule->gathered), &rule->facts)) != OK)
         return status;
     return home_rule_prepare(rule);

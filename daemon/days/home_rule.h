@@ -28,7 +28,7 @@ struct home_choice {
     const char *doubted_in;
 };
 
-/* Prepare a zeroed rule with the facts as HQ holds them now.  See home_facts_gather(). */
+/* Prepare a zeroed rule with the facts as HQ holds them now.  See home_gathering.h. */
 enum status home_rule_gather(struct node *node, const struct counting *counting,
                              struct home_rule *rule) MUST_CHECK;
 /* Prepare a rule whose facts are filled in. */
