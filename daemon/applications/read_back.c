@@ -169,6 +169,28 @@ static void look_at(struct node *node, const char *code, struct reading *reading
         note->read = MAX(note->read, member.version);
 }
 
+/* Return the first chapter that is neither confirmed nor in the list, or NULL. */
+static const char *next_unconfirmed(const struct reading *reading,
+                                    const struct applies_to *list)
+{
+    for (size_t i = 0; i < reading->count; i++)
+        if (!reading->choices[i].is_confirmed &&
+            !applies_to_has(list, reading->choices[i].code))
+            return reading->choices[i].code;
+    return NULL;
+}
+
+/* A confirmed chapter knows how many come before it.  If some are missing, they are those that
+ * have not heard of the lost version.  `room` is for chapters that are not confirmed. */
+static void fill_gap(const struct reading *reading, size_t rank, size_t room,
+                     struct applies_to *list)
+{
+    const char *code;
+
+    while (list->count < MIN(rank, room) && (code = next_unconfirmed(reading, list)) != NULL)
+        (void)applies_to_add(list, code);
+}
+
 /* Return the new "applies_to", or NULL to keep it.  If there are too many chapters, the lost
  * version has dropped some that have not heard of it, so unconfirmed ones give way. */
 static const char *list_choices(struct reading *reading, const struct applies_to *named,
@@ -184,8 +206,10 @@ static const char *list_choices(struct reading *reading, const struct applies_to
         for (size_t i = 0; i < reading->count; i++) {
             const struct choice *choice = &reading->choices[i];
 
-            if (choice->order != order)
+            if (choice->order != order || applies_to_has(&list, choice->code))
                 continue;
+            if (choice->is_confirmed && confirmed < APPLIES_TO_MAX)
+                fill_gap(reading, order / TIES, APPLIES_TO_MAX - confirmed, &list);
             confirmed -= choice->is_confirmed;
             if ((!choice->is_confirmed && list.count + confirmed >= APPLIES_TO_MAX) ||
                 !applies_to_add(&list, choice->code))

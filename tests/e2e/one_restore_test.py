@@ -145,6 +145,23 @@ def test_hq_reads_its_people_back():
         check(hq.ask("counts")["members"] == 4, members(hq))
 
 
+def test_a_new_order_that_one_chapter_has_missed():
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        ida = sign_up(hq, "Ida", "fr lu")
+        in_fr = approve(fr, ida)
+        approve(lu, ida)
+        becomes(hq, ida, answers="fr:active lu:active")
+        save(hq)
+        lu.stop()
+        hq.ctl("members", "edit", ida, "applies_to=lu fr", "name=Ida Graf")
+        becomes(fr, in_fr, name="Ida Graf")
+        f.agree()
+        go_back(hq)
+        recover(hq)
+        becomes(hq, ida, name="Ida Graf", applies_to="lu fr", home="lu")
+
+
 def test_hq_writes_before_it_notices_its_rollback():
     with Dated() as f, api_of(f.hq) as revoked:
         hq, fr = f.hq, f.join("fr")
@@ -343,7 +360,8 @@ def test_an_unsubscription_from_before_the_chapters_upgrade():
 
 if __name__ == "__main__":
     main(test_settings_and_revocations, test_a_rolled_back_machine_has_an_old_list,
-         test_hq_reads_its_people_back, test_hq_writes_before_it_notices_its_rollback,
+         test_hq_reads_its_people_back, test_a_new_order_that_one_chapter_has_missed,
+         test_hq_writes_before_it_notices_its_rollback,
          test_a_rolled_back_hq_changes_no_past_result,
          test_applications_that_no_version_confirms,
          test_settings_of_a_former_version_wait_for_the_operator,
