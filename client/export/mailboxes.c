@@ -9,6 +9,10 @@
 #include "proto/members/person.h"
 #include "proto/record.h"
 
+#include <inttypes.h>
+
+#define KEY_TEXT_SIZE 17
+
 /* The member with the lowest rank decides for the address.  RANK_VETO is an unsubscription
  * whose member is not visited, and RANK_SURVIVOR is a living member who is not.  The members of
  * a revoked chapter rank from RANK_REVOKED on. */
@@ -34,6 +38,7 @@ struct scan {
     struct mailbox_counts *counts;
     struct spool members;
     struct selection deceased;
+    json_t *dead_names;        /* an address's key -> the names of those members */
     struct sorter *by_address; /* the address's key, the rank, and the place in members */
     struct sorter *chosen;     /* places in members */
 };
@@ -54,6 +59,26 @@ static enum rank rank_of(const struct scan *scan, struct slice member)
     if (status == MEMBER_LEFT)
         return RANK_LEFT;
     return status == MEMBER_ACTIVE ? RANK_ACTIVE : RANK_INACTIVE;
+}
+
+static const char *key_text(uint64_t address, char out[KEY_TEXT_SIZE])
+{
+    (void)snprintf(out, KEY_TEXT_SIZE, "%" PRIx64, address);
+    return out;
+}
+
+static enum exit_code take_deceased(struct scan *scan, struct slice member, uint64_t address)
+{
+    const struct slice name = own_field(member, "name");
+    char key[KEY_TEXT_SIZE];
+
+    if (json_object_get(scan->dead_names, key_text(address, key)) == NULL)
+        (void)json_object_set_new(scan->dead_names, key, json_array());
+    if (name.size != 0 &&
+        json_array_append_new(json_object_get(scan->dead_names, key),
+                              json_stringn_nocheck((const char *)name.data, name.size)) != 0)
+        return stable_scan_report(scan->session, NO_MEMORY);
+    return selection_add(scan->session, member, &scan->deceased);
 }
 
 static enum exit_code take_member(void *context, struct slice member)
@@ -79,8 +104,7 @@ static enum exit_code take_member(void *context, struct slice member)
         status = sorter_add(scan->by_address, record);
     if (status != OK)
         return stable_scan_report(scan->session, status);
-    return record.low == RANK_DECEASED ? selection_add(scan->session, member, &scan->deceased)
-                                       : EXIT_OK;
+    return record.low == RANK_DECEASED ? take_deceased(scan, member, record.high) : EXIT_OK;
 }
 
 /* Note the address of a member who is not visited. */
@@ -103,12 +127,28 @@ static enum exit_code take_veto(void *context, struct slice member)
                : EXIT_OK;
 }
 
+/* Another record with a dead member's name and address is that person's own. */
+static enum exit_code note_survivor(struct scan *scan, struct slice name, struct slice address)
+{
+    char key[KEY_TEXT_SIZE];
+    uint64_t hash;
+
+    if (!person_address_key(address, &hash))
+        return stable_scan_report(scan->session, NO_MEMORY);
+    const json_t *names = json_object_get(scan->dead_names, key_text(hash, key));
+
+    JSON_FOR_EACH (dead, names)
+        if (person_same_name(name, slice_of_text(json_string_value(dead))))
+            return EXIT_OK;
+    return note_address(scan, address, RANK_SURVIVOR);
+}
+
 static enum exit_code take_survivor(void *context, struct slice member)
 {
     const enum rank rank = rank_of(context, member);
 
     return rank == RANK_ACTIVE || rank == RANK_INACTIVE
-               ? note_address(context, own_field(member, "email"), RANK_SURVIVOR)
+               ? note_survivor(context, own_field(member, "name"), own_field(member, "email"))
                : EXIT_OK;
 }
 
@@ -127,8 +167,8 @@ static enum exit_code take_arriving(struct scan *scan)
 
             if (exit_code == EXIT_OK && !json_has_text(fields, "status", "left") &&
                 !mail_is_refused(slice_of_text(json_text(fields, "mail"))))
-                exit_code = note_address(scan, slice_of_text(json_text(fields, "email")),
-                                         RANK_SURVIVOR);
+                exit_code = note_survivor(scan, slice_of_text(json_text(fields, "name")),
+                                          slice_of_text(json_text(fields, "email")));
         }
     }
     return exit_code != EXIT_OK ? exit_code : pages.code;
@@ -242,6 +282,7 @@ static enum exit_code run(struct scan *scan)
     enum exit_code exit_code;
 
     *scan->counts = (struct mailbox_counts){ 0 };
+    scan->dead_names = json_object();
     if (sorter_new(SORTER_MEMORY, &scan->by_address) != OK ||
         sorter_new(SORTER_MEMORY, &scan->chosen) != OK)
         exit_code = stable_scan_report(scan->session, NO_MEMORY);
@@ -252,6 +293,7 @@ static enum exit_code run(struct scan *scan)
     sorter_free(&scan->chosen);
     spool_done(&scan->members);
     selection_done(&scan->deceased);
+    json_decref(scan->dead_names);
     return exit_code;
 }
 

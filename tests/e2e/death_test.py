@@ -240,6 +240,14 @@ def test_lists_record_it():
         _, out, err = fr.ctl("members", "transfers", "accept", "all", check=False)
         check("Gus Hart, deceased" in out + err, out + err)
 
+        # A second record of the dead person himself is no survivor.
+        fr.ctl("members", "edit", fr.add(name="Otto Berg", email="otto@example.org")["id"],
+               "deceased=yes")
+        otto = hq.add(name="BERG, Otto", email="Otto@example.org")["id"]
+        hq.ctl("members", "transfer", otto, "--to", "fr")
+        f.agree()
+        check("otto@" in fr.ctl("export", "--for", "mailchimp-unsubscribed")[1], "he gets mail")
+
 
 def test_a_source_does_not_take_it_back():
     def run(*rows):
