@@ -462,6 +462,9 @@ static const struct state *state_at(int index, const struct tally *tally)
     const struct chapter *chapter = &seen.nodes[index];
     const struct state *found = NULL;
 
+    /* R23.14: a count to which HQ has applied dates names no head. */
+    if (tally->epoch == 0)
+        return NULL;
     for (const struct state *state = chapter->states;
          state < chapter->states + chapter->state_count; state++) {
         /* After a rollback, two histories can have the same sequence number. */
