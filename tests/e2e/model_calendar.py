@@ -2,7 +2,7 @@
 """What HQ's treasurer does in model_test.py: declare classes and count dates, and close them."""
 
 import model_checks as checks
-from control import Refused
+from federation import Failed
 from membership_model import DAY, HQ, KINDS, Terms
 
 CLASSES = ("student", "senior", "fellow", "honorary")
@@ -121,8 +121,8 @@ class Calendar:
         try:
             self.f.hq.ask("days.close", date=str(date))
             return True
-        except Refused as refused:
-            if "cannot tell which chapter pays" not in refused.error:
+        except Failed as refused:
+            if "cannot tell which chapter pays" not in str(refused):
                 raise
         self.seen["dues refused after a restore"] += 1
         terms = self.declared[date]
