@@ -16,6 +16,7 @@
 #include "daemon/sync/staged_list.h"
 #include "daemon/sync/staged_rows.h"
 #include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
@@ -133,7 +134,9 @@ static void prove_divergence(struct node *node, uint32_t index, unsigned tiers,
     struct node_feed *feed = node->feeds->list[index];
     bool proven = false;
 
-    if (feed->replica.own) { /* HQ's copy of the hq tier is from another history */
+    if (feed->replica.own) { /* the peer's copy is from another history */
+        if (tiers & TIERS_FEDERATION)
+            node->signing->parted_epoch = head->epoch;
         answer_hq_has_no_more(node, index);
         return;
     }

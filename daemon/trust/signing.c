@@ -280,7 +280,15 @@ bool signing_roster_missing(const struct node *node)
                         node->self->floor_seq) < 0;
 }
 
-/* A frozen feed is not fetched.  Its lost changes come as surplus after the recovery. */
+bool signing_is_forked(const struct node *node)
+{
+    return feeds_own(node)->replica.feed.freeze != FREEZE_NONE ||
+           (node->signing->parted_epoch != 0 &&
+            node->signing->parted_epoch == feeds_own_mark(node)->epoch);
+}
+
+/* A frozen or forked feed cannot be fetched.  Its lost changes come as surplus after the
+ * recovery. */
 static bool is_catching_up(const struct node *node)
 {
     bool waits = has_others(node) && !node->signing->hello_done;
@@ -288,7 +296,7 @@ static bool is_catching_up(const struct node *node)
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const struct replica_feed *feed = &node->feeds->list[i]->replica;
 
-        waits |= feed->feed.freeze == FREEZE_NONE &&
+        waits |= !(feed->own ? signing_is_forked(node) : feed->feed.freeze != FREEZE_NONE) &&
                  (feed->pull[TIER_FEDERATION].active || feed->pull[TIER_HQ].active ||
                   (feed->own && node->signing->proven_seq > feeds_own_mark(node)->seq));
     }

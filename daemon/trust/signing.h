@@ -35,9 +35,10 @@ struct signing {
     uint8_t proven_key[KEY_SIZE]; /* this node's key at the time of that proof */
     uint64_t used_seq;            /* the highest proved sequence number in a closed epoch */
     uint64_t proven_kept;         /* the value of META_PROVEN_EPOCH */
-    bool fork_seen;       /* this node's feed is forked, even if the store does not say so */
-    bool locked_out;      /* HQ reports that the instance in the roster is running elsewhere */
-    uint64_t epoch_first; /* the first sequence number of the epoch that this node signs in */
+    uint64_t parted_epoch; /* the peers' copy of this epoch does not continue this node's own */
+    bool fork_seen;        /* this node's feed is forked, even if the store does not say so */
+    bool locked_out;       /* HQ reports that the instance in the roster is running elsewhere */
+    uint64_t epoch_first;  /* the first sequence number of the epoch that this node signs in */
     int64_t
         began_ms; /* clock_boot_ms() when that epoch began or, if later, the daemon started */
     struct void_key voids[VOID_KEYS_MAX];
@@ -47,6 +48,8 @@ struct signing {
     bool changing; /* HQ: the key is being changed in this turn */
 };
 
+/* Check whether other nodes hold another history of this node's feed. */
+bool signing_is_forked(const struct node *node);
 /* Check whether this directory has the signing key that the other nodes expect. */
 bool signing_own_key_in_force(const struct node *node);
 /* Check whether a key change is in progress. The new key is usable once the turn is durable, or

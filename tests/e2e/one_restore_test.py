@@ -191,6 +191,27 @@ def test_hq_writes_before_it_notices_its_rollback():
             (row["field"], row["tier"]) for row in found["tiers"]], found)
 
 
+def test_no_head_shows_the_fork_of_a_rolled_back_hq():
+    """The chapter has fetched the lost changes at once, so it has only their last head."""
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        f.agree()
+        save(hq, "rollback")
+        fr.stop()
+        for number in range(20):
+            hq.add(name="Lost %d" % number)
+        fr.start()
+        f.agree()
+        fr.stop()
+        go_back(hq, "rollback")
+        f.hurry_to(f.now() + 4)
+        hq.add(name="Ida Graf")
+        fr.start()
+        recover(hq)
+        check("event=fork " not in pathlib.Path(hq.log).read_text(), "the test is void")
+        until(f, lambda: hq.ask("counts")["memberships"] == 21, "HQ has both histories' members")
+
+
 def test_a_rolled_back_hq_changes_no_past_result():
     with Dated() as f:
         hq, fr = f.hq, f.join("fr")
@@ -362,6 +383,7 @@ if __name__ == "__main__":
     main(test_settings_and_revocations, test_a_rolled_back_machine_has_an_old_list,
          test_hq_reads_its_people_back, test_a_new_order_that_one_chapter_has_missed,
          test_hq_writes_before_it_notices_its_rollback,
+         test_no_head_shows_the_fork_of_a_rolled_back_hq,
          test_a_rolled_back_hq_changes_no_past_result,
          test_applications_that_no_version_confirms,
          test_settings_of_a_former_version_wait_for_the_operator,
