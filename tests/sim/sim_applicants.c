@@ -11,6 +11,7 @@
 #include "daemon/own/history.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/today.h"
 #include "daemon/sync/compress.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -272,6 +273,14 @@ static void read_person(int index, struct store_txn *txn, size_t k, struct state
     }
 }
 
+/* In a merger, a member who is active without an end date does not get one that has passed. */
+static bool loses_term(int index, const struct sim_rows *rows, bool had_term)
+{
+    return had_term && !rows->has_term &&
+           !(seen.dissolved != 0 && rows->answer == MEMBER_ACTIVE &&
+             today_begun(world.nodes[index].node) >= sim_dates[0]);
+}
+
 /* Only the secretary, a dissolution or HQ's erasure changes what a chapter has entered. */
 static void check_own_facts(int index, size_t k, const struct sim_rows *before)
 {
@@ -282,13 +291,14 @@ static void check_own_facts(int index, size_t k, const struct sim_rows *before)
     unsigned *asked = applicant->asked[index];
 
     if (index == applicant->receiver && rank_of(rows->answer) >= rank_of(offered->answer) &&
-        rows->has_term >= offered->has_term && rows->unsubscribed >= offered->unsubscribed)
+        !loses_term(index, rows, offered->has_term) &&
+        rows->unsubscribed >= offered->unsubscribed)
         applicant->receiver = 0;
     if (index == 0 || world.restored[index] || (seen.dissolved >> index & 1) ||
         applicant->erasure_asked ||
         ((applicant->removed >> index & 1) && rows->count != before->count))
         return;
-    if (rows->has_term < before->has_term || rows->unsubscribed < before->unsubscribed)
+    if (loses_term(index, rows, before->has_term) || rows->unsubscribed < before->unsubscribed)
         sim_fail("%s loses the end date or the unsubscription of applicant %zu",
                  world.nodes[index].code, k);
     if (rows->answer == before->answer || (rise > 0 && rows->answer == MEMBER_PENDING) ||
