@@ -56,7 +56,7 @@ static bool can_be_home(unsigned level)
 }
 
 /* Look for a linked row that has changed since the tally, and that its marks do not cover.  A
- * removed row has its mark, but may no longer say whose it was. */
+ * removed row has its mark, but does not always say whose it was. */
 static enum status check_later_rows(struct node *node, const struct tally *tally,
                                     struct slice for_hq, bool *is_sure)
 {
