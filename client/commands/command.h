@@ -108,6 +108,7 @@
     X(health_rules)                                                                            \
     HEADING("Backup and recovery")                                                             \
     X(backup)                                                                                  \
+    X(chapters_backup)                                                                         \
     X(surplus_list)                                                                            \
     X(surplus_adopt)                                                                           \
     X(surplus_discard)                                                                         \

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* confirm.c - Ask for confirmation before revoking a chapter, erasing a member, or
- * withdrawing or closing a count date.
+/* confirm.c - Ask for confirmation before revoking a chapter, erasing a member, deleting a
+ * held backup, or withdrawing or closing a count date.
  *
  * If the daemon does not know the subject or would refuse the command, no question is asked.
  * The command then gets the daemon's error. */
@@ -76,11 +76,60 @@ bool confirm_endings(struct session *session, json_t *args)
     return json_count(endings, "erasures") == 0 || ask(options, subject, "Erase them?");
 }
 
+/* Return the chapter's entry in "held.list", which the caller releases, or NULL. */
+static json_t *held_of(const struct session *session, const char *code)
+{
+    json_auto_t *list = session_look_up(session, "held.list", NULL, NULL);
+
+    return json_deep_copy(json_find(json_object_get(list, "files"), "chapter", code));
+}
+
+void confirm_add_held(const struct session *session, const char *code, char *text, size_t size)
+{
+    json_auto_t *held = held_of(session, code);
+
+    if (json_text(held, "time")[0] != '\0')
+        text_add(text, size,
+                 " The backup that HQ holds for %s is deleted, and may be the only copy of its "
+                 "phone numbers and notes. To save it first, run chapterctl chapters backup %s "
+                 "FILE.",
+                 code, code);
+    if (json_is_object(json_object_get(held, "earlier")))
+        text_add(text, size,
+                 " The earlier backup of %s is deleted. To save it first, run chapterctl "
+                 "chapters backup %s FILE --earlier.",
+                 code, code);
+}
+
+bool confirm_drop_earlier(struct session *session, const char *code)
+{
+    json_auto_t *held = held_of(session, code);
+    const json_t *earlier = json_object_get(held, "earlier");
+    char subject[SUBJECT_SIZE];
+
+    (void)snprintf(subject, sizeof subject,
+                   "The earlier backup of %s was made on %.10s. It may be the only copy of "
+                   "phone numbers and notes, so ask %s first. Deleting it cannot be undone.",
+                   code, json_text(earlier, "time"), code);
+    return !json_is_object(earlier) ||
+           confirm_ask(session_options(session), subject, "Delete the earlier backup?");
+}
+
+bool confirm_decline(struct session *session)
+{
+    json_auto_t *held = held_of(session, "hq");
+
+    return held == NULL ||
+           confirm_ask(session_options(session),
+                       "This chapter holds HQ's backup, and declining deletes it here. If HQ "
+                       "has lost its disk, first run chapterctl chapters backup hq FILE.",
+                       "Decline to hold HQ's backup?");
+}
+
 bool confirm_revoke(struct session *session, const char *code)
 {
     const struct options *options = session_options(session);
-    json_t *status =
-        can_ask(options) ? session_look_up(session, "status", "chapter", code) : NULL;
+    json_t *status = session_look_up(session, "status", "chapter", code);
     const json_t *feed = json_array_get(json_object_get(status, "feeds"), 0);
     const json_t *node = json_object_get(status, "node");
     char subject[SUBJECT_SIZE];
@@ -94,7 +143,13 @@ bool confirm_revoke(struct session *session, const char *code)
                        "suspension with chapters suspend can be undone.)",
                        code, json_text(feed, "name"), json_count(feed, "members"),
                        json_plural(feed, "members", "member", "members"));
-        goes_on = ask(options, subject, "Revoke this chapter?");
+        const size_t usual = strlen(subject);
+
+        confirm_add_held(session, code, subject, sizeof subject);
+        if (can_ask(options))
+            goes_on = ask(options, subject, "Revoke this chapter?");
+        else if (subject[usual] != '\0')
+            report_notice(options, "%s", subject + usual + 1);
     }
     json_decref(status);
     return goes_on;

@@ -17,6 +17,11 @@ struct session;
 bool confirm_ask(const struct options *options, const char *subject, const char *question);
 bool confirm_revoke(struct session *session, const char *code);
 bool confirm_dissolve(struct session *session, const char *subject);
+bool confirm_drop_earlier(struct session *session, const char *code);
+bool confirm_decline(struct session *session);
+/* If this node holds backups of the chapter, add to text that they will be deleted, and how to
+ * save them first. */
+void confirm_add_held(const struct session *session, const char *code, char *text, size_t size);
 bool confirm_erase(struct session *session, const char *id);
 /* Ask if "members.lapse" would erase members, and add their number to its arguments. */
 bool confirm_endings(struct session *session, json_t *args);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* new_file.h - Create an output file without overwriting an existing one.
  *
- * `counts certificate`, `feeds export` and `report` open their output files with this. */
+ * `chapters backup`, `counts certificate`, `feeds export` and `report` open their output files
+ * with this. */
 #ifndef CHAPTERCTL_NEW_FILE_H
 #define CHAPTERCTL_NEW_FILE_H
 

@@ -79,7 +79,7 @@ static void describe_purge(const json_t *preview, const char *who, char text[TEX
                  json_plural(preview, "unsubscribed", "has", "have"));
 }
 
-static void describe(const json_t *preview, char text[TEXT_SIZE])
+static void describe(const struct session *session, const json_t *preview, char text[TEXT_SIZE])
 {
     const char *code = json_text(preview, "chapter");
     const json_int_t members = json_count(preview, "members");
@@ -117,6 +117,7 @@ static void describe(const json_t *preview, char text[TEXT_SIZE])
         describe_handover(preview, who, text);
     else if (members > elsewhere + linked)
         describe_purge(preview, who, text);
+    confirm_add_held(session, code, text, TEXT_SIZE);
     text_add(text, TEXT_SIZE,
              " Its offices are deleted. The figures, dues and certificates of past count dates "
              "stay. This cannot be undone.");
@@ -197,7 +198,7 @@ static bool preview(struct session *session, json_t *args, bool dry_run,
 
     if ((*out_code = session_request(session, "chapters.dissolve", args, &reply)) != EXIT_OK)
         return false;
-    describe(reply, text);
+    describe(session, reply, text);
     if (!dry_run) {
         *out_code = EXIT_FAILED;
         return !is(reply, "preview") || confirm_dissolve(session, text);
@@ -218,6 +219,9 @@ COMMAND(chapters_dissolve, "chapters", "dissolve",
         "Revokes the chapter and deletes its members from every node. With --into, the\n"
         "members are first offered to another chapter. The chapter's own node need not\n"
         "be running. This cannot be undone. Run the command again to see the progress.\n"
+        "\n"
+        "The backup that HQ holds for the chapter is deleted. To save it first, run\n"
+        "chapterctl chapters backup CHAPTER FILE.\n"
         "\n"
         "  --into CHAPTER  offer the members to CHAPTER; hq makes them direct members\n"
         "  --dry-run       only show what would happen\n"

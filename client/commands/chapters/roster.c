@@ -314,7 +314,10 @@ COMMAND(chapters_revoke, "chapters", "revoke", "CHAPTER",
         "permanently exclude a chapter from the federation (HQ)", WORDS(1, 1),
         "Disconnects the chapter from all other nodes. This cannot be undone. Every\n"
         "node keeps the chapter's members as HQ has them now, and accepts no later\n"
-        "changes. The chapter and its members leave the totals.\n");
+        "changes. The chapter and its members leave the totals.\n"
+        "\n"
+        "The backup that HQ holds for the chapter is deleted. To save it first, run\n"
+        "chapterctl chapters backup CHAPTER FILE.\n");
 
 static enum exit_code run_chapters_revoke(struct session *session, struct arguments arguments)
 {

@@ -10,6 +10,7 @@
 #include "client/commands/command.h"
 #include "client/commands/status/alarm.h"
 #include "client/commands/status/explain.h"
+#include "client/commands/status/held_line.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
@@ -306,22 +307,6 @@ static void print_verdict(const struct options *options, const json_t *node,
         print_advice("", "  For the cause, run %s status CHAPTER.", options->program);
 }
 
-static void print_backup(const char *label, const json_t *backup)
-{
-    const char *place = json_text(backup, "place");
-    char span[SPAN_TEXT_SIZE];
-
-    time_format_span(json_count(backup, "age_seconds"), span);
-    if (json_is_integer(json_object_get(backup, "age_seconds")))
-        print_line("%s: %s ago (place: %s)", label, span, place[0] != '\0' ? place : "unknown");
-    else if (backup != NULL) /* "away" has no such key of its own */
-        print_line("%s: %s", label,
-                   json_text(backup, "time")[0] == '\0' ? "none" : "age unknown");
-    if ((strcmp(place, "same-disk") == 0 || strcmp(place, "unknown") == 0) &&
-        strcmp(place, json_text(json_object_get(backup, "away"), "place")) != 0)
-        print_backup("last backup away from this disk", json_object_get(backup, "away"));
-}
-
 static void print_node(const struct options *options, const json_t *node)
 {
     char span[SPAN_TEXT_SIZE];
@@ -336,7 +321,7 @@ static void print_node(const struct options *options, const json_t *node)
                json_text(node, "federation_name"),
                options->verbose ? 2 * HASH_SIZE : FINGERPRINT_SIZE,
                json_text(node, "federation"));
-    print_backup("last backup", json_object_get(node, "backup"));
+    held_line_print(json_object_get(node, "held"));
     if (options->verbose)
         print_line("chapterd %s, sandbox: %s", json_text(node, "version"),
                    json_text(node, "sandbox"));
