@@ -50,8 +50,8 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has no backup, or its last one is outdated"
-          remedy: "chapterctl backup FILE"
+          summary: "{{ $labels.instance }} has changes that no other machine holds, or its backups fail"
+          remedy: "chapterctl status"
       - alert: ChapterdBehind
         expr: chapterd_feed_behind_seconds > 600 unless chapterd_feed_arriving == 1
         labels: {severity: warning}

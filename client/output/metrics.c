@@ -81,14 +81,14 @@ static void write_node(FILE *stream, const json_t *node)
 
 static void write_backup(FILE *stream, const json_t *backup)
 {
-    const json_t *away = json_object_get(backup, "away");
     const json_t *failure = json_object_get(backup, "failure");
 
-    gauge(stream, "backup_due", "1 if this node needs a new backup, 0 if not.",
+    gauge(stream, "backup_due",
+          "1 if changes have waited a day for a holder, or automatic backups keep failing.",
           json_flag(backup, "due"));
     if (json_is_integer(json_object_get(backup, "age_seconds")))
         gauge(stream, "backup_age_seconds",
-              "Age of the last complete backup. Absent if there is none or its age is unknown.",
+              "Age of the last local backup. Absent if there is none or its age is unknown.",
               json_count(backup, "age_seconds"));
     if (failure != NULL) {
         begin(stream, "backup_failing_seconds", "gauge",
@@ -97,14 +97,25 @@ static void write_backup(FILE *stream, const json_t *backup)
         write_value(stream, json_text(failure, "cause"));
         fprintf(stream, "} %lld\n", json_count(failure, "age_seconds"));
     }
-    if (away != NULL)
-        gauge(stream, "backup_away_due",
-              "1 if this node needs a new backup away from its disk, 0 if not.",
-              json_flag(away, "due"));
-    if (json_is_integer(json_object_get(away, "age_seconds")))
+}
+
+static void write_held(FILE *stream, const json_t *held)
+{
+    json_int_t age_s = -1;
+
+    gauge(stream, "backup_away_due",
+          "1 if changes have waited a day for another machine to hold them, 0 if not.",
+          json_flag(held, "unheld"));
+    JSON_FOR_EACH (holder, json_object_get(held, "holders"))
+        if (json_flag(holder, "elsewhere") &&
+            json_is_integer(json_object_get(holder, "age_seconds")) &&
+            (age_s < 0 || json_count(holder, "age_seconds") < age_s))
+            age_s = json_count(holder, "age_seconds");
+    if (age_s >= 0)
         gauge(stream, "backup_away_age_seconds",
-              "Age of the last backup that was downloaded or written to another disk.",
-              json_count(away, "age_seconds"));
+              "Age of the newest backup that another machine holds. It grows while nothing "
+              "changes.",
+              age_s);
 }
 
 /* --- a series for each chapter ------------------------------------------------------------ */
@@ -212,6 +223,7 @@ void metrics_write(FILE *stream, const json_t *status)
         return;
     write_node(stream, json_object_get(status, "node"));
     write_backup(stream, json_object_get(json_object_get(status, "node"), "backup"));
+    write_held(stream, json_object_get(json_object_get(status, "node"), "held"));
     tally(stream, "alarms", "Number of alarms that need an operator's attention, by level.",
           json_object_get(status, "alarms"), "level", levels);
     gauge(stream, "members", "Members of the federation, as in chapterctl counts.",

@@ -5,10 +5,8 @@
 #include "daemon/days/rolls.h"
 #include "daemon/records/calendar.h"
 #include "daemon/trust/roster.h"
-#include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "daemon/turn/turn.h"
 
 #include <string.h>
 
@@ -21,25 +19,19 @@ static bool get_own_tally(struct node *node, const struct day *day, struct ledge
     return index < day->result.count && ledger_get_counting(node, day, index, out, &slot) == OK;
 }
 
-enum roll_custody roll_custody_of(struct node *node, const struct calendar_day *day)
+bool roll_custody_is_lost(struct node *node, const struct calendar_day *day)
 {
     const int32_t date = day->date;
     struct ledger_entry own;
     struct ledger_day held;
-    uint64_t saved = 0;
 
     if (day->purpose != FOR_ELECTION || date <= node->calendar->newest - ROLL_KEPT_DAYS ||
         ledger_get_day(node, date, &held) != OK || !get_own_tally(node, &held.day, &own) ||
         !own.record.tally.has_roll || kinds_sum(own.record.tally.active) == 0)
-        return ROLL_NONE;
+        return false;
     const enum status status = rolls_has(node, &own.record, &held.day.result.terms);
 
-    if (status == MISMATCH || status == STORE_DAMAGED)
-        return ROLL_LOST;
-    return store_get_meta_uint(&node->turn->txn, META_ROLLS_SAVED, &saved) == OK &&
-                   saved >= (uint64_t)date
-               ? ROLL_SAVED
-               : ROLL_UNSAVED;
+    return status == MISMATCH || status == STORE_DAMAGED;
 }
 
 bool roll_custody_in_doubt(struct node *node, const struct tally *tally)
@@ -50,26 +42,8 @@ bool roll_custody_in_doubt(struct node *node, const struct tally *tally)
     if (day == NULL || !tally->has_roll || kinds_sum(tally->active) == 0)
         return false;
     if (strcmp(tally->code, node->self->code) == 0)
-        return roll_custody_of(node, day) == ROLL_LOST;
+        return roll_custody_is_lost(node, day);
     /* R25.2: the epochs of HQ's custody are no recoveries of the chapter's node. */
     return place != NULL && (place->entry.custody ? place->entry.former_epoch
                                                   : place->entry.epoch) > tally->epoch;
-}
-
-int32_t roll_custody_unsaved(struct node *node)
-{
-    const struct calendar *calendar = calendar_of(node);
-
-    for (size_t i = calendar->count; i > 0; i--)
-        if (roll_custody_of(node, &calendar->list[i - 1]) == ROLL_UNSAVED)
-            return calendar->list[i - 1].date;
-    return 0;
-}
-
-enum status roll_custody_note_backup(struct node *node, int32_t date)
-{
-    if (turn_write(node) == NULL)
-        return node->turn->error;
-    return turn_check(node,
-                      store_put_meta_uint(&node->turn->txn, META_ROLLS_SAVED, (uint64_t)date));
 }

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roll_custody.h - Tell whether this node's voter rolls still exist, and have been backed up.
+/* roll_custody.h - Tell whether this node's voter rolls still exist.
  *
- * A roll never leaves its node (rolls.h), so a recovery cannot fetch it back.  `status` calls
- * this module to ask for a backup and to report a lost roll, and `backup` to record what it
- * saved. */
+ * Only a backup has a copy of a roll (rolls.h), so a recovery cannot fetch it from a peer.
+ * `status` and `days show` call this module to report a lost roll. */
 #ifndef CHAPTERD_DAYS_ROLL_CUSTODY_H
 #define CHAPTERD_DAYS_ROLL_CUSTODY_H
 
@@ -12,20 +11,11 @@
 struct calendar_day;
 struct node;
 
-enum roll_custody {
-    ROLL_NONE,    /* there is no roll for that date, or it is empty or has expired */
-    ROLL_LOST,    /* this node signed a roll, which is missing or damaged */
-    ROLL_UNSAVED, /* this node has the roll, and no record of a backup that contains it */
-    ROLL_SAVED
-};
-
-enum roll_custody roll_custody_of(struct node *node, const struct calendar_day *day);
+/* Return true if this node has signed a roll for the date, which is missing or damaged although
+ * it has not expired. */
+bool roll_custody_is_lost(struct node *node, const struct calendar_day *day);
 /* Return true if the roll that a tally names may be lost.  For another chapter, the only sign
  * is that it has been through a recovery since it counted. */
 bool roll_custody_in_doubt(struct node *node, const struct tally *tally);
-/* Return the date of the newest roll that lacks a backup, or 0 if there is none. */
-int32_t roll_custody_unsaved(struct node *node);
-/* Record that a backup contains the rolls up to that date. */
-enum status roll_custody_note_backup(struct node *node, int32_t date) MUST_CHECK;
 
 #endif

@@ -12,14 +12,11 @@
 
 struct download *downloads_find_free(struct node *node)
 {
-    struct download *oldest = NULL;
-
     downloads_close(node, false);
-    for (struct download *at = node->downloads->of; at < node->downloads->of + DOWNLOADS_MAX;
-         at++)
-        if (!at->is_open && (oldest == NULL || at->facts.time_s < oldest->facts.time_s))
-            oldest = at;
-    return oldest;
+    for (size_t i = 0; i < DOWNLOADS_MAX; i++)
+        if (!node->downloads->of[i].is_open)
+            return &node->downloads->of[i];
+    return NULL;
 }
 
 struct download *downloads_find(struct node *node, transport_link link)
@@ -38,12 +35,7 @@ void downloads_add(struct node *node, transport_link link, struct backup_job *jo
     struct tm parts;
 
     ASSERT(download != NULL);
-    *download = (struct download){ .is_open = true,
-                                   .fd = job->fd,
-                                   .link = link,
-                                   .size = job->size,
-                                   .roll = job->roll,
-                                   .facts = job->facts };
+    *download = (struct download){ .is_open = true, .fd = job->fd, .link = link };
     job->fd = -1;
     if (gmtime_r(&made, &parts) != NULL)
         (void)strftime(when, sizeof when, "%Y-%m-%d-%H%M%S", &parts);

@@ -14,20 +14,18 @@
 #define DOWNLOADS_FILE "download" /* its name in the node's directory while it is written */
 
 struct download {
-    bool is_open; /* afterward, the entry waits for a confirmation until it is needed again */
+    bool is_open;
     int fd;
     transport_link link;
-    uint64_t size, sent;
+    uint64_t sent;
     char name[CODE_SIZE + 32]; /* for the reader's copy */
-    int32_t roll;
-    struct backup_facts facts;
 };
 
 struct downloads {
     struct download of[DOWNLOADS_MAX];
 };
 
-/* Return the oldest entry that is not open, or NULL. */
+/* Return an entry that is not open, or NULL. */
 struct download *downloads_find_free(struct node *node);
 /* Return the client's open download, or NULL. */
 struct download *downloads_find(struct node *node, transport_link link);

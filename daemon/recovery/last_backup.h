@@ -1,25 +1,19 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* last_backup.h - Remember the newest complete backup, and the newest one away from this disk.
+/* last_backup.h - Remember the newest complete backup that this node has written to a file.
  *
  * The backup command reports a finished backup here, and node_turn() stores it. A backup cannot
  * contain its own record, so `chapterd restore` leaves the backup's time in the store, and the
- * next start completes the record. control/diagnosis/backups.h judges it. */
+ * next start completes the record. control/diagnosis/backups.h reports it. */
 #ifndef CHAPTERD_RECOVERY_LAST_BACKUP_H
 #define CHAPTERD_RECOVERY_LAST_BACKUP_H
 
 #include "daemon/turn/backup.h"
 
-struct backup_record {
+struct last_backup {
     bool exists;
     struct backup_facts facts;
-};
-
-struct last_backup {
-    bool unstored;    /* the store is not known to have the records */
-    bool of_this_run; /* an attended backup was made since the daemon started */
-    struct backup_record any;
-    struct backup_record away;     /* downloaded, or written to another disk */
-    struct backup_record attended; /* away, or asked for by someone who may have copied it */
+    bool unstored;      /* the store is not known to have the record */
+    bool was_asked_for; /* someone has made a backup by hand since the daemon started */
 };
 
 /* Describe a backup of the state that `txn` sees. */
@@ -29,9 +23,9 @@ enum status last_backup_describe(const struct node *node, struct store_txn *txn,
 void last_backup_note(struct node *node, const struct backup_facts *facts);
 /* Check whether the operator has said that a job copies every backup away. */
 bool last_backup_is_copied(const struct node *node);
-/* Record in a directory that was just restored when its backup was made, and where it is. */
-enum status last_backup_note_restore(const char *dir, int backup_fd,
-                                     uint64_t time_s) MUST_CHECK;
+/* Record in a directory that was just restored when its backup was made. */
+enum status last_backup_note_restore(const char *dir, int, uint64_t time_s) MUST_CHECK;
+enum status last_backup_put(struct store_txn *txn, const struct backup_facts *facts) MUST_CHECK;
 /* Call this after the roster is loaded. */
 enum status last_backup_load(struct node *node) MUST_CHECK;
 void last_backup_turn(struct node *node);

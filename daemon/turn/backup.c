@@ -60,19 +60,10 @@ static bool is_in(const char *directory, const char file[BACKUP_PATH_SIZE])
            (inner[strlen(outer)] == '/' || inner[strlen(outer)] == '\0');
 }
 
-static void place_file(struct backup_job *job)
+static void hold_download(struct backup_job *job)
 {
-    const int fd = open(job->path, O_RDONLY | O_CLOEXEC);
-
-    if (!job->is_download) {
-        job->facts.place = disks_place_of(fd, job->dir);
-        job->facts.unattended &= job->facts.place != PLACE_ELSEWHERE;
-        file_close(&fd);
-        return;
-    }
-    job->facts.place = PLACE_DOWNLOADED;
-    job->fd = fd;
-    if (fd < 0 || unlink(job->path) != 0)
+    job->fd = open(job->path, O_RDONLY | O_CLOEXEC);
+    if (job->fd < 0 || unlink(job->path) != 0)
         job->status = status_of_errno(errno);
 }
 
@@ -101,8 +92,10 @@ static void *write_backup(void *context)
     else
         job->status =
             backup_write(job->store, job->identity, &job->header, job->path, &job->size);
-    if (job->status == OK && (!job->in_series || backup_series_path(&job->series, job->path)))
-        place_file(job);
+    if (job->status == OK && job->in_series && !backup_series_path(&job->series, job->path))
+        job->status = TOO_LARGE;
+    if (job->status == OK && job->is_download)
+        hold_download(job);
     if (job->status != OK)
         find_fault(job);
     atomic_store(&job->done, true);

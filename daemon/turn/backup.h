@@ -12,20 +12,15 @@
 
 #include "daemon/io/backup_fault.h"
 #include "daemon/io/backup_series.h"
-#include "daemon/io/disks.h"
 
 struct node;
 struct store;
 
-/* What a backup holds. */
+/* When a backup was made, and with which keys. */
 struct backup_facts {
     uint64_t time_s;
-    uint8_t sign_key[KEY_SIZE]; /* the public half */
-    uint64_t edits;             /* the number of the newest entry in this node's history */
-    bool has_chapters;
+    uint8_t sign_key[KEY_SIZE];   /* the public half */
     char key[AGE_RECIPIENT_SIZE]; /* the backup key to which it is encrypted; "": none */
-    enum backup_place place;
-    bool unattended; /* a timer made it, and it is not known to be on another disk */
 };
 
 struct backup_job {
@@ -43,7 +38,6 @@ struct backup_job {
     const char *only_in; /* a named file must be here or in `dir`; NULL: anywhere */
     struct backup_series series;
     const void *asker; /* the request that started the backup */
-    int32_t roll;      /* the date of the newest roll that no earlier backup has; 0: none */
     struct backup_facts facts;
     int64_t began_ms; /* by clock_boot_ms() */
     uint64_t size;

@@ -4,6 +4,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/records/restored.h"
 #include "daemon/records/today.h"
+#include "daemon/recovery/last_backup.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -11,7 +12,9 @@
 #include "daemon/upgrade/steps.h"
 #include "proto/base/date.h"
 
-#define META_LAST_BACKUP "last_backup" /* before 0.6.0: the first four elements of a record */
+#include <string.h>
+
+#define META_LAST_BACKUPS "last_backups" /* since 0.6.0: one or two records, the newest last */
 #define VALUE_SIZE_MAX 2048
 
 /* Copy the last `count` elements of a stored array. */
@@ -26,67 +29,69 @@ static enum status copy_elements(struct mp_writer *writer, struct mp_reader *rea
 /* --- the last backup (recovery/last_backup.c) --------------------------------------------- */
 
 /* The earliest versions listed only the time and the name of each backup. */
-static enum status write_listed_backup(struct node *node, struct mp_writer *writer)
+static enum status find_listed_backup(struct node *node, struct backup_facts *facts)
 {
     char key[META_NAME_SIZE] = "";
     struct made_backup listed;
-    uint64_t time_ms = 0;
     enum status status;
 
+    memcpy(facts->sign_key, node->self->identity.sign.public_key, KEY_SIZE);
     while ((status = files_next_backup(&node->turn->txn, key, &listed)) == OK)
-        if (listed.path[0] == '/') /* not a download, which may be incomplete */
-            time_ms = listed.time_ms;
-    if (status != NOT_FOUND || time_ms == 0)
-        return status;
-    mp_write_uint(writer, time_ms / 1000);
-    mp_write_bin(writer, node->self->identity.sign.public_key, KEY_SIZE);
-    mp_write_uint(writer, 0);
-    mp_write_bool(writer, true);
-    return OK;
+        if (listed.path[0] == '/') /* not a download */
+            facts->time_s = listed.time_ms / 1000;
+    return status == NOT_FOUND && facts->time_s != 0 ? OK : status;
+}
+
+/* A record is [seconds, signing key, edits, has chapters, backup key, place].  Before version
+ * 0.6.0 it had the first four, and today's has the first two and the backup key. */
+static void read_backup_record(struct mp_reader *reader, struct backup_facts *facts)
+{
+    const size_t count = mp_read_array(reader, 6);
+    const size_t key_at = count == 3 ? 2 : 4;
+
+    facts->time_s = mp_read_uint(reader, UINT64_MAX);
+    mp_read_bin_exact(reader, facts->sign_key, KEY_SIZE);
+    for (size_t i = 2; i < count; i++)
+        if (i == key_at)
+            mp_read_text(reader, facts->key, sizeof facts->key);
+        else
+            (void)mp_read_raw(reader, VALUE_SIZE_MAX);
 }
 
 /* Return NOT_FOUND if there has been no backup. */
-static enum status write_backup_records(struct node *node, struct mp_writer *writer)
+static enum status find_last_backup(struct node *node, struct backup_facts *facts)
 {
-    struct store_txn *txn = &node->turn->txn;
     struct mp_reader reader;
     struct slice value;
-    enum status status = store_get_meta(txn, META_LAST_BACKUPS, &value);
+    enum status status = store_get_meta(&node->turn->txn, META_LAST_BACKUPS, &value);
+    const bool is_list = status == OK;
 
-    if (status == OK)
-        mp_write_raw(writer, value);
-    if (status != NOT_FOUND)
-        return status;
-    mp_write_array(writer, 1);
-    mp_write_array(writer, 6);
-    if ((status = store_get_meta(txn, META_LAST_BACKUP, &value)) == OK) {
-        mp_reader_init(&reader, value);
-        mp_read_array_exact(&reader, 4);
-        status = copy_elements(writer, &reader, 4);
-    } else if (status == NOT_FOUND) {
-        status = write_listed_backup(node, writer);
-    }
-    mp_write_text(writer, "");
-    mp_write_uint(writer, PLACE_UNKNOWN);
-    return status;
+    if (status == NOT_FOUND)
+        status = store_get_meta(&node->turn->txn, META_LAST_BACKUP, &value);
+    if (status != OK)
+        return status == NOT_FOUND ? find_listed_backup(node, facts) : status;
+    mp_reader_init(&reader, value);
+    for (size_t left = is_list ? mp_read_array(&reader, 2) : 1; left > 0; left--)
+        read_backup_record(&reader, facts);
+    return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
 }
 
-/* Before version 1.5.0, every backup counted as attended. */
+/* Keep the newest record, and delete the values that served only to ask for backups. */
 enum status upgrade_backup_records(struct node *node)
 {
+    static const char *const dead[] = { META_LAST_BACKUPS, "attended_backup", "restored_from",
+                                        "rolls_saved" };
     struct store_txn *txn = &node->turn->txn;
-    uint8_t bytes[VALUE_SIZE_MAX];
-    struct mp_writer writer;
-    struct slice attended;
-    enum status status = store_get_meta(txn, META_ATTENDED, &attended);
+    struct backup_facts facts = { 0 };
+    enum status status = find_last_backup(node, &facts);
 
-    mp_writer_init(&writer, bytes, sizeof bytes);
-    if (status == NOT_FOUND && (status = write_backup_records(node, &writer)) == OK &&
-        (status = writer.status) == OK &&
-        (status = store_put_meta(txn, META_LAST_BACKUPS, mp_writer_bytes(&writer))) == OK)
-        status = store_put_meta(txn, META_ATTENDED, mp_writer_bytes(&writer));
-    return status == OK || status == NOT_FOUND ? store_delete_meta(txn, META_LAST_BACKUP)
-                                               : status;
+    if (status == OK)
+        status = last_backup_put(txn, &facts);
+    else if (status == NOT_FOUND)
+        status = OK;
+    for (size_t i = 0; i < COUNT_OF(dead) && status == OK; i++)
+        status = store_delete_meta(txn, dead[i]);
+    return status;
 }
 
 /* --- invitations (hq/invitation.c) -------------------------------------------------------- */

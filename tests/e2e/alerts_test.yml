@@ -55,8 +55,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: hq}
             exp_annotations:
-              summary: "hq has no backup, or its last one is outdated"
-              remedy: "chapterctl backup FILE"
+              summary: "hq has changes that no other machine holds, or its backups fail"
+              remedy: "chapterctl status"
       - eval_time: 70m
         alertname: ChapterdLogDropped
         exp_alerts:

@@ -2,12 +2,10 @@
 """Download an encrypted backup from the web server, and move a chapter with it."""
 
 import contextlib
-import json
 import os
 import socket
 
 from api import Api, new_token
-from backups_test import last, pass_to
 from control import Control, Refused
 from dated import Dated
 from federation import MENDED, Federation, Node, check, main, wait_until
@@ -40,7 +38,7 @@ def test_who_may_download():
 
         def cannot_set_the_key():
             before = hq.ask("keys.show")["backup_key"]
-            for name in "keys.backup", "backup", "backup.download", "backup.confirm":
+            for name in "keys.backup", "backup", "backup.download":
                 for more in {}, {"confirm": True}:
                     check(page.ask(name, recipient=recipient, **more)[0] in (400, 404), name)
             for path in "/keys.backup", "/keys/backup", "/backup", "/../backup.download":
@@ -55,11 +53,9 @@ def test_who_may_download():
         check(page.ask("backup.read", offset=0, limit=100)[0] == 404, "the page reads a backup")
         hq.ctl("keys", "backup")
         cannot_set_the_key()
-        name, data = download(page)
-        check(b"Quirin" not in data, "a member in the clear")
+        check(b"Quirin" not in download(page)[1], "a member in the clear")
         enter_as(hq, page, "Reader", "--read-only")
-        check(page.ask("backup.download")[0] == page.ask("backup.confirm", file=name)[0] == 403,
-              "a reader")
+        check(page.ask("backup.download")[0] == 403, "a reader")
 
 
 def peak_memory(process):
@@ -102,7 +98,6 @@ def test_slow_and_repeated_downloads():
         check([answer.status for _, answer in stalled] == [200] * 3 and held() == 3, held())
         check(page.ask("backup.download")[1]["cause"] == "downloads-running", "a fourth")
         name = stalled[0][1].headers.get_filename()
-        check(page.ask("backup.confirm", file=name)[0] == 422, "an unfinished download counts")
         with Control(hq.socket) as other:
             try:
                 check(not other.ask("backup.read", offset=0, limit=100), "another client reads")
@@ -113,9 +108,6 @@ def test_slow_and_repeated_downloads():
         check(name in str(hq.ask("members.erase", id=member)["remains"]), "its report")
         size = len(stalled[0][1].read())
         check(peak_memory(page.process) - before < size / 2, "the server holds the file")
-        check(last(hq)["away"]["time"] is None, "it counts before the reader has confirmed it")
-        check(page.ask("backup.confirm", file=name)[0] == 200, "a finished download")
-        check(last(hq)["away"]["place"] == "downloaded", last(hq))
         for connection, answer in stalled:
             answer.close()
             connection.close()
@@ -128,61 +120,6 @@ def test_slow_and_repeated_downloads():
         with open(leftover, "w"):
             pass
         check(not os.path.exists(hq.start() and leftover), "the file of a crash is left")
-
-
-def test_the_reminder():
-    def check_reminder(node, place, away_place, reason):
-        backup = last(node)
-        away = backup["away"]
-        check((backup["due"], backup["place"], away["place"], away["reason"]) ==
-              (False, place, away_place, reason), backup)
-        due = reason is not None
-        notices = [x["code"] for x in node.status()["notices"]]
-        check(("backup-not-away" in notices) == due, notices)
-        check("\nchapterd_backup_away_due %d\n" % due in node.ctl("metrics")[1], "metrics")
-        code, out, _ = node.ctl("check", "-w", "1000d", "-c", "1000d", check=False)
-        check(code == 0 and ("away from this disk is due" in out) == due and place in out, out)
-        finding, = (x for x in json.loads(node.ctl("--json", "doctor", check=False)[1])
-                    if x["check"] == "backup")
-        check(finding["ok"] and ("somewhere else" in finding["text"]) == due, finding)
-
-    def take_home(node):
-        with page_of(node) as page:
-            page.enter()
-            check(page.ask("backup.confirm", file=download(page)[0])[0] == 200, "the confirmation")
-
-    with Dated(begins="2031-06-02 12:00") as f:
-        hq = f.hq
-        hq.add(name="Ann")
-        key = hq.ctl("keys", "backup")[1]
-        pass_to(f, "2031-06-10 12:00")
-        with page_of(hq) as page:
-            page.enter()
-            download(page)
-        check(last(hq)["reason"] == "none", "a download counts without a confirmation")
-        hq.ctl("backup")
-        check_reminder(hq, "same-disk", None, "none")
-        check("away from this disk: none" in hq.ctl("status")[1], "status")
-        take_home(hq)
-        check_reminder(hq, "downloaded", "downloaded", None)
-        hq.add(name="Bob")
-        pass_to(f, "2031-07-14 12:00")
-        file = hq.json("backup")["file"]
-        hq.kill()
-        check_reminder(hq.start(), "same-disk", "downloaded", None)
-        pass_to(f, "2031-07-16 12:00")
-        check_reminder(hq, "same-disk", "downloaded", "old")
-        take_home(hq)
-        hq.ctl("keys", "backup", "--replace")
-        check(last(hq)["reason"] == last(hq)["away"]["reason"] == "backup-key", last(hq))
-
-        hq.stop()
-        os.rename(hq.dir, hq.dir + ".before")
-        f.daemon("restore", file.replace("/backups/", ".before/backups/"), "--dir", hq.dir,
-                 "--identity", "-", stdin=key)
-        restored = last(hq.start())
-        check(restored["place"] == "same-disk", restored)
-        check(restored["away"]["time"].startswith("2031-06-10"), restored)
 
 
 def test_a_move_needs_only_the_file_and_the_paper():
@@ -222,5 +159,5 @@ def test_a_move_needs_only_the_file_and_the_paper():
 
 
 if __name__ == "__main__":
-    main(test_who_may_download, test_the_reminder, test_a_move_needs_only_the_file_and_the_paper,
+    main(test_who_may_download, test_a_move_needs_only_the_file_and_the_paper,
          test_slow_and_repeated_downloads)

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
-"""The age of the last backup, when a new one is due, and file copies of a running node."""
+"""The age of the last local backup, the automatic ones, and file copies of a running node."""
 
-import json
 import os
 import pathlib
 import shutil
@@ -30,11 +29,9 @@ def last(node):
 
 
 def days(node):
-    """The age in whole days, and why a backup is due."""
-    found = last(node)
-    check(found["due"] == (found["reason"] is not None), found)
-    age = found["age_seconds"]
-    return None if age is None else round(age / DAY), found["reason"]
+    """The age in whole days."""
+    age = last(node)["age_seconds"]
+    return None if age is None else round(age / DAY)
 
 
 def told(node, kind):
@@ -47,83 +44,41 @@ def checked(node):
     return code, out
 
 
-def doctor_is_content(node):
-    findings = json.loads(node.ctl("--json", "doctor", check=False)[1])
-    return next(x["ok"] for x in findings if x["check"] == "backup")
-
-
 def pass_to(f, moment):
     f.pass_to(moment)
     for node in f.running():
         node.ask("version")
 
 
-def test_when_a_backup_is_due():
+def test_the_last_backup():
     with Dated(begins="2031-06-02 12:00") as f:
         hq = f.hq
         fr = f.join("fr", listen=False)
-        check(fr.add(name="Ann", city="Lyon")["ok"], "a member")
-        for node in (hq, fr):
-            code, out = checked(node)
-            check(code == 0 and "no backup yet" in out and days(node) == (None, None), out)
-            check("last backup: none" in node.ctl("status")[1], "status says it")
-
-        pass_to(f, "2031-06-10 12:00")
-        check(days(hq) == days(fr) == (None, "none"), (last(hq), last(fr)))
-        code, out = checked(hq)
-        check(code == 1 and "founded again" in out and not told(hq, "notices"), out)
-        code, out = checked(fr)
-        check(code == 0 and "a backup is due" in out and told(fr, "notices"), out)
-        check(not doctor_is_content(fr), "doctor asks for a backup")
-        metrics = hq.ctl("metrics")[1]
-        check("\nchapterd_backup_due 1\n" in metrics and "backup_age" not in metrics, metrics)
-
         check(hq.ctl("backup", os.path.join(f.dir, "no", "such"), check=False)[0] == 1, "it fails")
-        check(days(hq) == (None, "none"), "a failed backup counts")
+        check(days(hq) is None and "backup_age" not in hq.ctl("metrics")[1], "a failure counts")
         for node in (hq, fr):
             check(automatic(node) and not automatic(node), "one automatic backup is due")
-            node.stop()
-            node.start()
-        check(days(hq) == (0, "copy") and checked(hq)[0] == 1, "HQ seems safe: %s" % last(hq))
-        check("backup-not-away" in str(fr.status()["notices"]), "fr seems safe")
-        pass_to(f, "2031-06-10 13:10")
-        check(automatic(hq) and not automatic(fr), "every hour at HQ, and every day elsewhere")
-        for node in (hq, fr):
-            backup(node, node.code + ".backup")
             node.kill()
-            node.start()
-            check(days(node) == (0, None), last(node))
-        code, out = checked(hq)
-        check(code == 0 and "last backup" in out and " backup_age=" in out, out)
-        check(doctor_is_content(fr) and not told(fr, "notices"), "the remedy works")
-
-        pass_to(f, "2031-07-14 18:00")
-        check(days(hq) == (34, None) and "last backup: 34 d ago" in hq.ctl("status")[1], last(hq))
-        pass_to(f, "2031-07-16 12:00")
-        check(days(hq) == (36, "old") and told(hq, "alarms"), last(hq))
-        check(days(fr) == (36, None), "nothing was entered since: %s" % last(fr))
-        wait_until(lambda: fr.add(name="Bob", city="Metz")["ok"], MENDED, "a member")
-        check(days(fr) == (36, "old"), last(fr))
-
-        check(automatic(fr), "a new day")
-        backup(fr, "fr.second")
+            check(days(node.start()) == 0 and not automatic(node), last(node))
+        check(" backup_age=" in checked(hq)[1], checked(hq))
+        pass_to(f, "2031-06-02 13:10")
+        check(automatic(hq) and not automatic(fr), "every hour at HQ, and every day elsewhere")
         fr.ctl("keys", "rotate")
-        wait_until(lambda: days(fr) == (0, "keys"), MENDED, "new keys outdate the backup")
-        check(automatic(fr), "the new key waits for tomorrow's backup")
+        wait_until(lambda: automatic(fr), MENDED, "a backup with the new key")
+
+        pass_to(f, "2031-07-16 12:00")
+        for node in (hq, fr):
+            check(days(node) == 44, last(node))
+            check(not told(node, "notices"), "a reminder to make a backup")
 
 
 def test_a_restore_and_a_wrong_clock():
     with Dated(begins="2031-06-02 12:00") as f:
         hq = f.hq
-        backup(hq, "empty")
         fr = f.join("fr", listen=False)
         check(fr.add(name="Ann")["ok"], "a member")
-        said = " ".join(hq.ctl("doctor", check=False)[1].split())
-        advice = "chapterctl -s %s backup" % hq.socket
-        check("No chapter had joined yet" in said and advice in said, said)
         backup(fr, "first")
         pass_to(f, "2031-06-12 12:00")
-        check(days(hq) == (10, "chapters"), last(hq))
         second = backup(fr, "second")
         pass_to(f, "2031-06-15 12:00")
         backup(fr, "third")
@@ -133,17 +88,17 @@ def test_a_restore_and_a_wrong_clock():
         hq.stop()
         for _ in range(2):
             check(not automatic(fr.start()), "a recovering node makes an automatic backup")
-            check(days(fr) == (3, None), "the restored backup is the last: %s" % last(fr))
+            check(days(fr) == 3, "the restored backup is the last: %s" % last(fr))
             fr.stop()
         hq.start()
         fr.start()
         wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "fr has recovered")
 
         f.set_wrong("fr", 400 * DAY)
-        check(days(fr) == (3, None), "a clock that jumps ages the backup: %s" % last(fr))
+        check(days(fr) == 3, "a clock that jumps ages the backup: %s" % last(fr))
         backup(fr, "fourth")
         f.set_wrong("fr", 0)
-        check(days(fr) == (0, None), "it is dated by the true time: %s" % last(fr))
+        check(days(fr) == 0, "it is dated by the true time: %s" % last(fr))
 
 
 def test_a_backup_from_the_future():
@@ -151,8 +106,7 @@ def test_a_backup_from_the_future():
         backup(f.hq, "first")
         f.set_wrong("hq", -30 * DAY)
         f.hq.ctl("clock", "confirm", "2031-05-03")
-        check(days(f.hq) == (None, "undated"), last(f.hq))
-        check("last backup: age unknown" in f.hq.ctl("status")[1], "status says it")
+        check(days(f.hq) is None and last(f.hq)["time"], last(f.hq))
 
 
 def test_a_backup_that_cannot_be_recorded():
@@ -163,7 +117,7 @@ def test_a_backup_that_cannot_be_recorded():
         f.hq.start(prefix=meddle.prefix)
         check(f.hq.add(name="Ann")["ok"], "a member")
         meddle.begin("read-only")
-        check(os.path.getsize(backup(f.hq, "first")) > 0 and days(f.hq) == (0, None), last(f.hq))
+        check(os.path.getsize(backup(f.hq, "first")) > 0 and days(f.hq) == 0, last(f.hq))
         meddle.end()
 
 
@@ -353,6 +307,6 @@ def test_backups_that_are_named_by_their_day():
 
 
 if __name__ == "__main__":
-    main(test_when_a_backup_is_due, test_a_restore_and_a_wrong_clock,
+    main(test_the_last_backup, test_a_restore_and_a_wrong_clock,
          test_a_backup_from_the_future, test_a_backup_that_cannot_be_recorded, test_file_copies,
          test_backups_without_a_file_name, test_backups_that_are_named_by_their_day)

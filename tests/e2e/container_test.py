@@ -307,8 +307,7 @@ def test_move_in_and_back_up():
             c.skip_five_minutes()
         dates = [path.name.partition("T")[0] for path in backups.glob("auto-fr-*.backup")]
         check(dates and len(dates) == len(set(dates)), "not one backup a day: %s" % dates)
-        backup = c.json("status")["node"]["backup"]
-        check(backup["place"] == "same-disk" and backup["away"]["time"] is None, backup)
+        check(c.json("status")["node"]["backup"]["time"], "status names no backup")
 
 
 def test_scheduled_import():

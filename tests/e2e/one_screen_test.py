@@ -240,24 +240,6 @@ def test_each_cause_once():
         becomes_well(fr)
 
 
-def test_backup_reminders_end():
-    with Dated() as f:
-        fr = f.join("fr", listen=False)
-        fr.add(name="Ann")
-        f.hq.answer_grace()
-        f.pass_to("2031-06-29 12:00")
-        for node, code in (f.hq, "backup-due"), (fr, "backup-not-away"):
-            node.ctl("backup", "--due")
-            check(codes(node) == [code], codes(node))
-            found = shows(node, "status", r"set (\S+ = yes) in chapterd.conf, .* config reload")
-            configure(node, found[1] + "\n")
-            node.ctl("config", "reload")
-            becomes_well(node)
-        f.pass_to("2031-08-29 12:00")
-        check("backup-due" in codes(f.hq), "an old backup is still due")
-
-
 if __name__ == "__main__":
     main(test_a_daemon_that_does_not_answer, test_files_deleted_under_a_daemon,
-         test_a_silent_chapter, test_a_restarted_hq_that_nobody_reaches, test_each_cause_once,
-         test_backup_reminders_end)
+         test_a_silent_chapter, test_a_restarted_hq_that_nobody_reaches, test_each_cause_once)

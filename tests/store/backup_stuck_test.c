@@ -22,7 +22,7 @@ static void test_a_backup_that_never_ends(void **state)
     assert_false(tells(hq, "status", "a backup has been running"));
     job->began_ms -= 2 * 3600 * 1000;
     assert_true(tells(hq, "status", "a backup has been running"));
-    assert_true(tells(hq, "doctor", "no backup of this node is recorded"));
+    assert_true(tells(hq, "doctor", "no local backup is recorded"));
 }
 
 int main(void)

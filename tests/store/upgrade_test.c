@@ -187,27 +187,52 @@ static void test_invitations(void **state)
     }
 }
 
+static void write_backup_record(struct mp_writer *writer, size_t count, uint64_t time_s)
+{
+    mp_write_array(writer, count);
+    mp_write_uint(writer, time_s);
+    mp_write_bin(writer, (uint8_t[KEY_SIZE]){ 9 }, KEY_SIZE);
+    mp_write_uint(writer, 7);
+    mp_write_bool(writer, true);
+    if (count == 4)
+        return;
+    mp_write_text(writer, "age1key");
+    mp_write_uint(writer, 1);
+}
+
 static void test_the_last_backup(void **state)
 {
+    static const char *const dead[] = { "last_backups", "attended_backup", "restored_from",
+                                        "rolls_saved" };
     struct hq *hq = *state;
-    uint8_t bytes[128];
+    uint8_t bytes[256];
     struct mp_writer writer;
     struct store_txn txn;
+    struct slice value;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, 4);
-    mp_write_uint(&writer, 1704000000);
-    mp_write_bin(&writer, hq->node->self->identity.sign.public_key, KEY_SIZE);
-    mp_write_uint(&writer, 7);
-    mp_write_bool(&writer, true);
+    write_backup_record(&writer, 4, 1704000000);
     assert_ok(store_begin_write(hq->node->turn->store, &txn));
     assert_ok(store_put_meta(&txn, "last_backup", mp_writer_bytes(&writer)));
     upgrade(hq, &txn);
-    const struct last_backup *last = hq->node->last_backup;
+    assert_true(hq->node->last_backup->exists);
+    assert_int_equal(hq->node->last_backup->facts.time_s, 1704000000);
 
-    assert_true(last->any.exists && last->attended.exists && !last->away.exists);
-    assert_int_equal(last->attended.facts.time_s, 1704000000);
-    assert_int_equal(last->any.facts.edits, 7);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_array(&writer, 2);
+    write_backup_record(&writer, 6, 1704000001);
+    write_backup_record(&writer, 6, 1704000002);
+    assert_ok(store_begin_write(hq->node->turn->store, &txn));
+    for (size_t i = 0; i < COUNT_OF(dead); i++)
+        assert_ok(store_put_meta(&txn, dead[i], mp_writer_bytes(&writer)));
+    upgrade(hq, &txn);
+    assert_int_equal(hq->node->last_backup->facts.time_s, 1704000002);
+    assert_int_equal(hq->node->last_backup->facts.sign_key[0], 9);
+    assert_string_equal(hq->node->last_backup->facts.key, "age1key");
+    assert_ok(store_begin_read(hq->node->turn->store, &txn));
+    for (size_t i = 0; i < COUNT_OF(dead); i++)
+        assert_int_equal(store_get_meta(&txn, dead[i], &value), NOT_FOUND);
+    store_abort(&txn);
 }
 
 /* The clock now says 2024, so a node that has worked in 2026 must doubt it. */

@@ -210,27 +210,20 @@ static void look_node(struct check *check, const json_t *node, const json_t *fee
                  "chapterctl status");
 }
 
-/* Report the age of the last backup.  An alarm, if any, decides the state. */
+/* Report the age of the last local backup.  The alarms, such as backup-unheld, decide the state. */
 static void look_backup(struct check *check, const json_t *backup)
 {
-    const json_t *away = json_object_get(backup, "away");
     char span[SPAN_TEXT_SIZE];
     char text[128];
 
     if (json_is_integer(json_object_get(backup, "age_seconds"))) {
         measure(check, "backup_age", json_count(backup, "age_seconds"), "s");
         time_format_span(json_count(backup, "age_seconds"), span);
-        (void)snprintf(text, sizeof text, "last backup %s ago%s%s%s", span,
-                       away != NULL ? " (place: " : "", json_text(backup, "place"),
-                       away != NULL ? ")" : "");
+        (void)snprintf(text, sizeof text, "last backup %s ago", span);
         find(check, STATE_OK, text, "");
     } else if (backup != NULL && json_text(backup, "time")[0] == '\0') {
-        find(check, STATE_OK, "no backup yet", "");
+        find(check, STATE_OK, "no local backup yet", "");
     }
-    if (json_flag(backup, "due"))
-        find(check, STATE_OK, "a backup is due", "");
-    else if (json_flag(away, "due"))
-        find(check, STATE_OK, "a copy away from this disk is due", "");
 }
 
 static void look(struct check *check, const json_t *status)

@@ -141,8 +141,7 @@ static void warn_of_limit(const struct session *session, long long changes)
 COMMAND(keys_rotate, "keys", "rotate", "[--recovery [--confirm]]",
         "replace the key with which this node signs its changes", WORDS(0, 0),
         "A chapter's new key takes effect once HQ has accepted it. If that has not\n"
-        "happened yet, the exit code is 4. Make a new backup afterward, because older\n"
-        "backups contain the old key. After 24 key changes, HQ needs --recovery.\n"
+        "happened yet, the exit code is 4. After 24 key changes, HQ needs --recovery.\n"
         "\n"
         "  --recovery  replace HQ's signing key and its connection key after a theft.\n"
         "              Run this at HQ, and supply the recovery key on standard input.\n"

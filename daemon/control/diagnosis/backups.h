@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backups.h - Tell how old the last backup is, and whether a new one is due.
+/* backups.h - Report the last local backup, and automatic backups that fail.
  *
- * "status" and "doctor" report the verdict, and `check` and the metrics read it from "status".
- * A due backup is an alarm at an HQ that has chapters, because its loss ends the federation.
- * Elsewhere it is a notice, because HQ can send the members back.  Automatic backups that
- * keep failing are an alarm on every node. */
+ * "status" and "doctor" call this module, and `check` and the metrics read "status". */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_BACKUPS_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_BACKUPS_H
 
@@ -14,10 +11,10 @@ struct node;
 
 #define BACKUPS_TEXT_SIZE 512
 
-/* Describe the state of the backups for people.  The remedy is "" unless a backup is due. */
+/* Describe the state of the backups for people.  The remedy is "" if all is well. */
 void backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE],
                       char out_remedy[BACKUPS_TEXT_SIZE]);
-/* Write {age_seconds, away, due, failure?, place, reason, time}. */
+/* Write {age_seconds, due, failure?, time}. */
 void backups_write(struct node *node, struct mp_writer *writer);
 void backups_add_alarms(struct node *node, struct listing *alarms);
 void backups_add_notices(struct node *node, struct listing *notices);

@@ -6,7 +6,6 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
-#include "daemon/days/roll_custody.h"
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/records/today.h"
@@ -14,7 +13,6 @@
 #include "daemon/recovery/downloads.h"
 #include "daemon/recovery/last_backup.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/full.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
@@ -41,7 +39,7 @@ static const struct backup_fault busy = { .cause = BACKUP_BUSY, .status = REFUSE
  * After a failure, only another attempt can show that the cause is gone. */
 static bool is_due(const struct node *node, struct store_txn *txn, const struct backup_job *job)
 {
-    const struct backup_facts *last = &node->last_backup->any.facts;
+    const struct backup_facts *last = &node->last_backup->facts;
     const uint64_t period_s = node->self->is_hq ? HOUR_S : DATE_SECONDS;
     char key[META_NAME_SIZE] = "";
     struct made_backup listed;
@@ -132,7 +130,8 @@ static enum status choose_path(struct request *request, struct store_txn *txn,
     series->outdated_s = files_outdated_backup(node, txn, series);
     if (!node->signing->recovering)
         series->newest = node->self->is_hq ? BACKUP_SERIES_KEPT_AT_HQ : BACKUP_SERIES_KEPT;
-    if (job->facts.unattended) /* leave room for edits, and for the compaction of an erasure */
+    /* Leave room for edits, and for the compaction of an erasure. */
+    if (ARGUMENT(request, if_due)->flag)
         series->room_bytes = 2 * store_used_bytes(node->turn->store) + ROOM_SPARE;
     return OK;
 }
@@ -172,10 +171,8 @@ static enum status begin(struct request *request)
         return fail(request, backup_fault_of(NO_MEMORY));
     job->asker = request;
     job->facts = facts;
-    job->facts.unattended = ARGUMENT(request, if_due)->flag;
-    job->roll = roll_custody_unsaved(node);
     if ((status = choose_path(request, txn, job)) != OK ||
-        (job->facts.unattended && !is_due(node, txn, job))) {
+        (ARGUMENT(request, if_due)->flag && !is_due(node, txn, job))) {
         free(job);
         return status;
     }
@@ -188,16 +185,8 @@ static enum status begin(struct request *request)
     return AGAIN;
 }
 
-static void count_backup(struct node *node, const struct backup_facts *facts, int32_t roll)
-{
-    last_backup_note(node, facts);
-    if ((!facts->unattended || last_backup_is_copied(node)) && roll != 0 &&
-        roll == roll_custody_unsaved(node) && full_effect(node) == NULL)
-        (void)turn_check(node, roll_custody_note_backup(node, roll));
-}
-
-/* Record a finished backup, and free its job.  A download counts only once it is confirmed, but
- * an erasure must list it in any case. */
+/* Record a finished backup, and free its job.  A download is no local backup, but an erasure
+ * must list it too. */
 static enum status finish(struct request *request, struct backup_job *job)
 {
     struct node *node = request->node;
@@ -212,7 +201,8 @@ static enum status finish(struct request *request, struct backup_job *job)
         if (job->is_download)
             downloads_add(node, request->link, job);
         else
-            count_backup(node, &job->facts, job->roll);
+            last_backup_note(node, &job->facts);
+        node->last_backup->was_asked_for |= !ARGUMENT(request, if_due)->flag;
         files_note_backup(node, job);
         if (job->series.newest != 0 && !job->series.rotated)
             log_event(LOG_WARNING,
@@ -308,24 +298,6 @@ enum status control_backup_read(struct request *request, struct mp_writer *write
                                      "the daemon cannot read the backup");
 }
 
-/* A proxy may have taken the whole file and lost it, so only the reader knows of success. */
-enum status control_backup_confirm(struct request *request, struct mp_writer *writer)
-{
-    for (size_t i = 0; i < DOWNLOADS_MAX; i++) {
-        const struct download *download = &request->node->downloads->of[i];
-
-        if (download->size == 0 || download->sent != download->size ||
-            !slice_is_text(ARGUMENT(request, file)->text, download->name))
-            continue;
-        log_event(LOG_NOTICE, "event=backup_downloaded file=%s", download->name);
-        count_backup(request->node, &download->facts, download->roll);
-        mp_map_end(writer, mp_map_begin(writer));
-        return OK;
-    }
-    return request_error(request, NOT_FOUND, "download the backup again",
-                         "no recent download of that name was read to its end");
-}
-
 enum status control_backup_place(struct request *request, struct mp_writer *writer)
 {
     const struct node *node = request->node;
@@ -344,7 +316,7 @@ enum status control_backup_place(struct request *request, struct mp_writer *writ
         if (listed.path[0] == '/') /* not a download */
             last = listed;
     /* A restored store lists only the backups before the one that it came from. */
-    if (last.time_ms / 1000 < node->last_backup->any.facts.time_s || last.path[0] != '/')
+    if (last.time_ms / 1000 < node->last_backup->facts.time_s || last.path[0] != '/')
         last.path[0] = '\0';
     if (!backup_find_series(node, &series))
         series.directory[0] = '\0';
