@@ -15,7 +15,6 @@
     X("bulk.limits", "count", false)                                                           \
     X("bulk.list", "bulk time cursor limit", false)                                            \
     X("bulk.undo", "bulk time", true)                                                          \
-    X("backup.confirm", "file", true)                                                          \
     X("backup.place", "", false)                                                               \
     X("chapters.dissolve", "chapter to remaining confirm", true)                               \
     X("chapters.edit", "chapter name country region type records_max bytes_max", true)         \
@@ -37,6 +36,9 @@
     X("funding.list", "", false)                                                               \
     X("funding.remove", "id", true)                                                            \
     X("health", "chapter", false)                                                              \
+    X("held.decline", "decline", true)                                                         \
+    X("held.drop", "chapter", true)                                                            \
+    X("held.list", "", false)                                                                  \
     X("import.check", "ops", true)                                                             \
     X("import.list", "", false)                                                                \
     X("import.undo", "import cursor time dry_run", true)                                       \

@@ -31,6 +31,7 @@
     X("effects", endpoint_effects, ENDPOINT_SMALL, false)                                      \
     X("sync", endpoint_sync, ENDPOINT_SMALL, false)                                            \
     X("export", endpoint_export, ENDPOINT_LARGE, false)                                        \
+    X("held.download", endpoint_held_download, ENDPOINT_SMALL, true)                           \
     X("members.facets", endpoint_facets, ENDPOINT_SMALL, false)                                \
     X("page", endpoint_page, ENDPOINT_SMALL, false)                                            \
     X("review.answers", endpoint_review_answers, ENDPOINT_LARGE, true)                         \

@@ -20,7 +20,7 @@
 
 #define API "/api/"
 #define SPREADSHEET "/members.xlsx"
-#define SLOW_CALLS "import backup backup.download" /* each gets a thread */
+#define SLOW_CALLS "import backup backup.download held.download" /* each gets a thread */
 
 /* Forbid content from other sites, embedding in a frame, and turning text into markup. */
 static const char policy[] =

@@ -34,7 +34,7 @@ def stored(node, field):
 
 
 def take_first_steps(browser):
-    equal(len(texts(browser, ".first-steps a")), 3)
+    equal(len(texts(browser, ".first-steps a")), 2)
     check("0" not in browser.sees("main").text, "a new headquarters sees zeros")
     browser.press("Set the membership year and the classes")
     for name in "Étudiant", "Membre bienfaiteur":

@@ -110,13 +110,12 @@ const reminders = {
     "live-copy": _("This installation was copied while it was running, so phone numbers and notes may be wrong or missing. Check them, and make a backup."),
     "audit-unfinished": _("The search for members who are counted twice or not at all has not finished. Look again in a minute."),
     "backup-stuck": _("A backup has been running for over an hour, and erasures are waiting for it. Ask your administrator to check the backup disk."),
-    "backup-due": _("A backup is due. Some of your data exists only on this computer."),
+    "backup-unheld": _("For over a day, no other computer has received a backup of your changes. They would be lost with this computer. Keep it online, or download a backup and keep that elsewhere."),
     "backup-failed": (count, day, cause) => [
         day ? _("Automatic backups have been failing since {date}.") : _("The last automatic backup failed."),
         backupCauses[cause], _("Tell your administrator."),
     ].filter(Boolean).join(" "),
-    "backup-not-away": _("No current backup is known to be outside this computer. Download a backup, unless your administrator copies the backups elsewhere."),
-    "roll-unsaved": _("The voter roll of {date} exists only on this computer."),
+    "backup-earlier": _("{name}: an earlier backup of {date} has been set aside for 14 days, after a recovery or a new paper key. It may have phone numbers and notes that the newer one lacks. Erasures wait until it is deleted."),
     "approval-waiting": (count) => n_("{count} chapter is waiting for your approval to join.",
                                       "{count} chapters are waiting for your approval to join.", count),
     "applicants-in-review": (count) => n_("{count} applicant may already be your member. Check whether this is the same person.",
@@ -164,6 +163,7 @@ const information = {
                               "{count} expired memberships are still active during the grace period. Renew those that have been paid.", count),
     "year-offered": _("Headquarters has set a membership year. Choose whether your chapter follows it."),
     "year-suggested": _("Most of your memberships end on the same day. If you set that day, new and renewed memberships end on it too."),
+    "holds-hq-backup": _("Your chapter now holds an encrypted backup of headquarters. This takes disk space and internet traffic every day. Settings shows how much, and lets you decline."),
     "log-dropped": _("Some lines of the technical log were not written. No member data is affected."),
 };
 

@@ -14,7 +14,8 @@ const tones = { blocking: "bad", connection: "warn", urgent: "warn", reminders: 
 /* [codes, address, text] of the page on which the reader can act. */
 const links = [
     [["chapters-silent"], "#/chapters", _("Chapters")],
-    [["store-deleted", "backup-due", "backup-not-away", "roll-unsaved", "live-copy"], "#/settings", _("Make a backup")],
+    [["store-deleted", "live-copy"], "#/settings", _("Make a backup")],
+    [["backup-unheld", "holds-hq-backup"], "#/settings", _("Settings")],
     [["approval-waiting"], "#/invitations", _("Show invitations")],
     [["transfers-waiting", "transfers-refused", "transfers-unanswered", "counted-twice", "counted-nowhere",
       "transfer-stuck"],

@@ -1,24 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup.js - Show the last backup, make a new one, and offer a copy to keep elsewhere. */
+/* backup.js - Show who holds this node's backup, and make or download one by hand. */
 import { el, fill, replace } from "./dom.js";
-import { _, language, ago, time } from "./language.js";
+import { drawHolders, markHeld } from "./holders.js";
+import { _, age, language } from "./language.js";
 import { action, say, technicalDetails, trouble } from "./message.js";
-import { guideLink, mark, save } from "./pieces.js";
+import { save } from "./pieces.js";
 import { completed } from "./problem.js";
-import { ask, downloadBackup } from "./server.js";
-
-/* Why a backup is due, by the daemon's codes. */
-const reasons = {
-    none: _("Without a backup, some details would be lost with this computer."),
-    old: _("The last backup is more than a month old."),
-    keys: _("The security keys were replaced after the last backup."),
-    "backup-key": _("The backup key was replaced after the last backup."),
-    chapters: _("The last backup was made before any chapter had joined."),
-    undated: _("The date was wrong when the last backup was made, or is wrong today."),
-    copy: _("Automatic backups on this computer are not enough."),
-    roll: _("The newest voter roll is not in any backup."),
-    failing: _("The automatic backups are failing."),
-};
+import { ask, chapterNames, downloadBackup } from "./server.js";
 
 /* Why a backup has failed, by the daemon's codes. */
 const failures = {
@@ -36,12 +24,11 @@ function drawFailure(error, directory) {
         el("p", {}, fill(text, { directory })), technicalDetails(error.details ?? []));
 }
 
-function drawAge({ time: made, age_seconds: age }) {
+function drawAge({ time: made, age_seconds: seconds }) {
     if (made === null) {
         return _("No backup yet");
     }
-    return age === null ? _("Last backup: date unknown")
-        : fill(_("Last backup: {age}"), { age: ago(made, new Date(Date.parse(made) + 1000 * age).toISOString()) });
+    return seconds === null ? _("Last backup: date unknown") : fill(_("Last backup: {age}"), { age: age(seconds) });
 }
 
 async function downloadList(page) {
@@ -50,34 +37,33 @@ async function downloadList(page) {
 }
 
 export async function drawBackup(place, page) {
-    const [{ node: { backup } }, where] = await Promise.all([ask("status", { chapter: "hq" }), ask("backup.place")]);
+    const [{ node: { backup, held } }, where, nameOf] = await Promise.all([
+        ask("status", { chapter: "hq" }), ask("backup.place"), chapterNames()]);
     const progress = el("progress", { hidden: true, "aria-label": _("Download backup") });
+    const last = el("p", {});
     const problems = el("div", {});
-    const finish = async (text) => {
-        say(text);
-        await drawBackup(place, page);
-        place.querySelector("button").focus();
-    };
+    const drawLast = (made, { file, directory }) => replace(last, drawAge(made), " ", el("code", {}, file ?? directory));
     const download = async () => {
         progress.hidden = false;
-        await downloadBackup((share) => { progress.value = share; }).finally(() => { progress.hidden = true; });
-        await finish(_("The backup was downloaded. Copy it to a USB stick or another computer."));
+        await downloadBackup("backup.download", {}, (share) => { progress.value = share; })
+            .finally(() => { progress.hidden = true; });
+        say(_("The backup was downloaded. Copy it to a USB stick or another computer."));
     };
-    const backUp = () => ask("backup").then(() => finish(_("The backup was saved.")),
-                                            (error) => replace(problems, drawFailure(error, where.directory)));
+    const backUp = () => ask("backup").then((made) => {
+        replace(problems);
+        drawLast({ age_seconds: 0 }, made);
+        say(_("The backup was saved."));
+    }, (error) => replace(problems, drawFailure(error, where.directory)));
 
     replace(place, el("div", { class: "card" },
-        el("div", { class: "apart" },
-           el("h3", {}, backup.away?.time ? fill(_("Last copy somewhere else: {time}"), { time: time(backup.away.time) })
-                                          : _("No copy somewhere else yet")),
-           where.encrypted ? !page.readOnly && action(_("Download backup"), download, "main")
-                           : action(_("Download the member list"), () => downloadList(page))),
+        el("div", { class: "apart" }, el("h3", {}, markHeld(held)), !page.readOnly && action(_("Download backup"), download)),
         progress,
-        (backup.due || backup.away?.due) &&
-            el("p", { class: "due" }, mark("warn", _("A backup is due.")), " ", reasons[backup.reason]),
-        !where.encrypted && el("p", {}, _("To download a full backup, you need a backup key."), " ",
-                               guideLink(_("Instructions for the administrator"), "terminal", "make-a-backup")),
+        drawHolders(held, nameOf, page),
+        el("p", { class: "hint" }, page.isHq ? _("The backup is sent automatically. Only the recovery key opens it, so keep that paper safe.")
+            : _("The backup is sent automatically. Only your paper key opens it, so keep that paper safe.")),
         el("details", {}, el("summary", {}, _("Backups on this computer")),
-           el("p", {}, backup.place !== "downloaded" && drawAge(backup), " ", el("code", {}, where.file ?? where.directory)),
-           problems, !page.readOnly && action(_("Back up now"), backUp))));
+           drawLast(backup, where), problems,
+           el("div", { class: "tools" },
+              !page.readOnly && action(_("Back up now"), backUp),
+              action(_("Download the member list"), () => downloadList(page))))));
 }

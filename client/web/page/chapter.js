@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* chapter.js - Show one chapter: its figures, its connection, its health and its officers. */
+/* chapter.js - Show one chapter: its figures, its connection, its health, its officers and its backup. */
 import { drawExplanation } from "./alarms.js";
 import { editChapter, resumeChapter, suspendChapter } from "./chapter_dialogs.js";
 import { askChapters, drawParts, markState } from "./chapters.js";
@@ -8,6 +8,7 @@ import { drawDissolution } from "./dissolve_progress.js";
 import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { drawHealth, sayLastChange } from "./health.js";
+import { drawHeldSection } from "./held_files.js";
 import { _, country, number } from "./language.js";
 import { follow } from "./live.js";
 import { addressOf } from "./navigation.js";
@@ -78,10 +79,12 @@ export async function showChapter(main, page, code) {
         }
         const isRevoked = chapter.entry.state === "revoked";
         const isSuspended = chapter.entry.state === "suspended";
-        const [why, seats, report] = await Promise.all([
+        const nameOf = (other) => nodes.find((node) => node.chapter === other)?.name ?? other;
+        const [why, seats, report, held] = await Promise.all([
             !chapter.dissolved && code !== page.chapter && ask("explain", { chapter: code }),
             !isRevoked && askSeats(code, { deep: page.isHq }),
-            mayEdit && chapter.dissolved && ask("chapters.dissolve", { chapter: code })]);
+            mayEdit && chapter.dissolved && ask("chapters.dissolve", { chapter: code }),
+            !isRevoked && ask("held.list")]);
 
         update(view, back(),
                heading(el("bdi", {}, chapter.name),
@@ -98,6 +101,7 @@ export async function showChapter(main, page, code) {
                !chapter.dissolved && [
                    el("h2", {}, _("Officers")),
                    isRevoked ? noRows(_("All terms ended when the chapter was revoked.")) : drawSeats(seats)],
+               held && drawHeldSection(held, chapter, nameOf, page, redraw),
                mayEdit && drawManagement(chapter, act));
     };
 

@@ -7,6 +7,7 @@
 import { openDialog } from "./dialog.js";
 import { el, fill, replace } from "./dom.js";
 import { FieldError, field } from "./forms.js";
+import { downloadButton, fileOf } from "./held_files.js";
 import { _, locale, n_, number } from "./language.js";
 import { trouble } from "./message.js";
 import { directMembers } from "./regions.js";
@@ -83,9 +84,17 @@ function drawPreview(preview, nodes) {
     ].filter(Boolean).map((text) => el("li", {}, text)));
 }
 
+/* Draw the warning about the chapter's entry in "held.list", if it has one. */
+const drawHeldWarning = (file) => file && el("div", { class: "held-warning" },
+    el("p", {}, warning(_("The backup that headquarters holds for this chapter is deleted.")), " ",
+       _("It may be the only copy of phone numbers and notes. To keep it, download it first.")),
+    el("div", { class: "tools" }, file.time && downloadButton(_("Download this backup"), file.chapter),
+       file.earlier && downloadButton(_("Download the earlier backup"), file.chapter, true)));
+
 /* choices are the [value, text] of the places where the members can go. */
 async function confirmDissolution(chapter, nodes, { title, confirm, choices }) {
     const code = chapter.chapter;
+    const held = fileOf(await ask("held.list"), code);
     const effects = el("div", { "aria-live": "polite" });
     let chosen = null;
     let shown = null; /* the preview on the screen, as JSON */
@@ -127,6 +136,7 @@ async function confirmDissolution(chapter, nodes, { title, confirm, choices }) {
         field("to", _("Where do the members go?"), { required: true, onchange: (event) => choose(event.target.value) },
               choices.length === 1 ? choices : [["", ""], ...choices]),
         effects,
+        drawHeldWarning(held),
         field("code", fill(_("To confirm, type the chapter's code: {code}"), { code }),
               { required: true, autocapitalize: "none", spellcheck: "false" })] });
 }

@@ -28,7 +28,7 @@ const stepsOfChapter = {
         _("Before the count date, enter all new members and renewals, and check their e-mail addresses."),
         _("Keep this computer switched on and online on the count date."),
     ],
-    open: [_("Make a backup under \"Settings\", because only your chapter has its voter roll.")],
+    open: [_("Keep this computer online until \"Settings\" says that the backup is up to date. Only your chapter has its voter roll.")],
     closed: [_("If headquarters asks for your voters, click \"Download the roll\" and send the file privately.")],
 };
 
@@ -44,7 +44,7 @@ const lettersIn = (_) => ({
         _("{federation} is waiting for your chapter's count of {date}, which it needs for the election."),
         _("Switch on the computer that runs chapterd, and connect it to the internet. It sends the count by itself."),
         _("Open chapterd, and tell us if the status at the top does not change to \"Up to date\" or"
-          + " \"Backup due\"."),
+          + " \"Not backed up\"."),
     ],
     closed: [
         _("{federation} has counted the voters of {date}. Only your chapter has its voter roll, so please send it"

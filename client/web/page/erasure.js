@@ -25,7 +25,7 @@ export async function askToErase(id, name) {
         content: [
             el("p", {}, _("This deletes the person's details and history here, at headquarters and at every other chapter."
               + " Use it when someone asks you to delete their personal data.")),
-            el("p", {}, _("Backups, spreadsheets and exported files are not changed. The next page lists what you still have to delete.")),
+            el("p", {}, _("Your own backups, spreadsheets and exported files are not changed. The next page lists what you still have to delete.")),
             el("p", {}, el("strong", {}, _("This cannot be undone."))),
             el("label", { class: "choice" }, el("input", { type: "checkbox", id: "erase-understood", required: true }),
                _("I understand that the data cannot be restored"))],
@@ -66,6 +66,7 @@ function drawProgress(progress, nameOf) {
                   [_("Cannot be reached"), progress.shut_out]].filter(([, codes]) => codes.length > 0);
 
     return el("section", { class: "card" }, el("h2", {}, mark(tone, status)), el("p", {}, explanation),
+        !progress.done && progress.held && el("p", {}, _("A backup that another computer holds still has this person, and is replaced automatically. In a large federation, that can take up to a day. An earlier backup stays for 14 days, unless its holder deletes it.")),
         progress.missing.length > 0 && el("label", { class: "confirmations" },
             el("progress", { max: total, value: progress.confirmed.length }),
             el("span", {}, fill(_("{count} of {total} confirmed"),

@@ -63,7 +63,7 @@ const drawFirstSteps = (page) => el("div", { class: "welcome screen-only" },
     el("h1", {}, fill(_("Welcome, {name}"), { name: page.name })),
     el("ol", { class: "card first-steps" }, [
         ["#/settings", _("Set the membership year and the classes")], ["#/invitations", _("Invite a chapter")],
-        ["#/settings", _("Make a backup")]].map(([href, text]) => el("li", {}, el("a", { href }, text)))));
+    ].map(([href, text]) => el("li", {}, el("a", { href }, text)))));
 
 function drawRegionList(page, { nodes }) {
     const totals = drawRegionTotals(page, nodes);

@@ -87,6 +87,19 @@ export function ago(then, now) {
     return unit === undefined ? _("just now") : spans().format(-Math.floor(seconds / length), unit);
 }
 
+/* The same for an age in seconds. */
+export const age = (seconds) => ago(new Date(0).toISOString(), new Date(seconds * 1000).toISOString());
+
+/* "61 kB", "13.2 MB" */
+export function bytes(count) {
+    const [unit, value] = count < 1e6 ? ["kilobyte", Math.ceil(count / 1e3)] : ["megabyte", count / 1e6];
+
+    return value.toLocaleString(locale, { style: "unit", unit, maximumFractionDigits: 1 });
+}
+
+/* "A, B and C" */
+export const listOf = (names) => new Intl.ListFormat(locale).format(names);
+
 /* amount: in the currency's smallest unit.  Browsers differ from ISO 4217 in how many decimals
  * that is, so the server says it. */
 export function moneyIn(currency, decimals) {

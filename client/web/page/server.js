@@ -18,8 +18,8 @@ export async function download(name, args, fileName) {
     save(fileName, await (await post(name, JSON.stringify(args))).blob());
 }
 
-/* Download an encrypted backup, and tell the daemon once all of it has arrived.  onProgress gets 0 to 1. */
-export async function downloadBackup(onProgress) {
+/* Download an encrypted backup, and save it once all of it has arrived.  onProgress gets 0 to 1. */
+export async function downloadBackup(name, args, onProgress = () => {}) {
     let received = 0;
     const watch = (response) => new Response(response.body.pipeThrough(new TransformStream({
         transform(piece, stream) {
@@ -28,14 +28,13 @@ export async function downloadBackup(onProgress) {
             stream.enqueue(piece);
         },
     })), response);
-    const response = await completed(send("backup.download", "{}").then(watch), "reads");
+    const response = await completed(send(name, JSON.stringify(args)).then(watch), "reads");
     const [, file] = /"(.+)"/.exec(response.headers.get("Content-Disposition")) ?? [];
 
     if (received !== Number(response.headers.get("Backup-Size"))) { /* a proxy has ended it early */
         throw new Problem(0, {}, "reads");
     }
     save(file, await response.blob());
-    await ask("backup.confirm", { file });
 }
 
 /* All of a list that comes in pages: the daemon's answers, one after the other. */

@@ -4,6 +4,7 @@ import { drawAccess } from "./access.js";
 import { drawBackup } from "./backup.js";
 import { drawClassList } from "./class_list.js";
 import { el, replace } from "./dom.js";
+import { drawHolding } from "./held_files.js";
 import { _ } from "./language.js";
 import { trouble } from "./message.js";
 import { guideLink, heading } from "./pieces.js";
@@ -27,6 +28,7 @@ export async function showSettings(main, page) {
         ["year", _("Membership year"), guideLink(_("How the year works"), "guide", "set-your-membership-year"), drawYear],
         page.isHq && ["classes", _("Classes"), guideLink(_("How classes work"), "hq", "classes"), drawClassList],
         ["backup", _("Backup"), guideLink(_("How backups work"), "guide", "make-a-backup"), drawBackup],
+        !page.isHq && ["holding", _("Backup of headquarters"), _("Up to three chapters hold it, in case headquarters loses its computer."), drawHolding],
         ["access", _("Access"), guideLink(_("Hand over to a successor"), "guide", "hand-over-to-a-successor"), drawAccess],
     ].filter(Boolean);
 

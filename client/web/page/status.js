@@ -4,7 +4,8 @@ import { confirmLapses } from "./action_lapse.js";
 import { drawProblems, problemsOf } from "./alarms.js";
 import { el, update } from "./dom.js";
 import { askOwnHealth, drawHealth } from "./health.js";
-import { _, ago, number } from "./language.js";
+import { markHeld } from "./holders.js";
+import { _, age, number } from "./language.js";
 import { follow } from "./live.js";
 import { action } from "./message.js";
 import { heading } from "./pieces.js";
@@ -14,20 +15,15 @@ import { refreshSync } from "./sync.js";
 
 const LOOK_MS = 5000;
 
-const sayAge = (seconds) => ago(new Date(0).toISOString(), new Date(seconds * 1000).toISOString());
-
 function drawFacts({ node, peers }, summary, page) {
     const seen = peers.find(({ chapter }) => chapter === "hq")?.last_seen_seconds ?? null;
     const heard = node.heard_seconds ?? null;
-    const drawBackup = (backup) => el("a", { href: "#/settings" },
-        (backup?.age_seconds ?? null) === null ? _("None recorded") : sayAge(backup.age_seconds));
     const facts = [
         !page.isHq && summary.unsent !== 0 && [_("Changes waiting to be sent"), summary.unsent === null ? _("Unknown") : number(summary.unsent)],
-        !page.isHq && [_("Last contact with headquarters"), seen === null ? _("Unknown") : sayAge(seen)],
-        !page.isHq && !summary.hears_hq && heard !== null && [_("Oldest news from online chapters"), sayAge(heard)],
+        !page.isHq && [_("Last contact with headquarters"), seen === null ? _("Unknown") : age(seen)],
+        !page.isHq && !summary.hears_hq && heard !== null && [_("Oldest news from online chapters"), age(heard)],
         page.isHq && summary.offline > 0 && [_("Chapters offline"), el("a", { href: "#/chapters" }, number(summary.offline))],
-        [_("Last backup"), drawBackup(node.backup)],
-        [_("Last copy somewhere else"), drawBackup(node.backup?.away)],
+        [_("Backup"), el("a", { href: "#/settings" }, markHeld(node.held))],
     ];
 
     return el("dl", { class: "sync-facts" }, facts.filter(Boolean).map(

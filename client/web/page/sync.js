@@ -12,8 +12,6 @@ const CHANGING_MS = 3000; /* for a state that is about to end */
 const CHANGING_POLLS_MAX = 20; /* after that, the state is not about to end */
 const AFTER_CHANGE_MS = 500; /* time for headquarters to confirm a change */
 
-const BACKUP_DUE = ["backup-due", "backup-not-away", "roll-unsaved"]; /* alarms that a backup clears */
-
 const banner = document.getElementById("banner");
 
 let isHq = false;
@@ -96,10 +94,10 @@ function drawBanner({ tone, text, code, details, failed }) {
 
 /* A green status would tell a reader without a backup that the data is safe. */
 function withBackup(shown) {
-    const others = shown.reminders?.filter((code) => !BACKUP_DUE.includes(code));
+    const others = shown.reminders?.filter((code) => code !== "backup-unheld");
 
     return shown.tone === "good" && others.length < shown.reminders.length
-        ? { tone: "warn", word: _("Backup due"), reminders: others } : shown;
+        ? { tone: "warn", word: _("Not backed up"), reminders: others } : shown;
 }
 
 function drawHeaderStatus(shown) {
