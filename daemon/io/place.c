@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* place.c - Check file permissions and free disk space. */
+/* place.c - Check file permissions, symbolic links and free disk space. */
 #include "daemon/io/place.h"
 
 #include "daemon/io/file.h"
@@ -23,7 +23,16 @@ static enum place_fault look_at(const char *path)
                                                                                  : PLACE_FINE;
 }
 
-enum place_fault place_look(const char *dir, const char *name, char out_path[PATH_MAX])
+static enum place_fault look_for_link(const char *path)
+{
+    struct stat found;
+
+    return lstat(path, &found) == 0 && S_ISLNK(found.st_mode) ? PLACE_LINK : PLACE_FINE;
+}
+
+static enum place_fault walk(const char *dir, const char *name,
+                             enum place_fault (*look)(const char *path),
+                             char out_path[PATH_MAX])
 {
     enum place_fault fault = PLACE_FINE;
     const struct dirent *entry;
@@ -33,14 +42,25 @@ enum place_fault place_look(const char *dir, const char *name, char out_path[PAT
     if (file_path(path, dir, name) != OK)
         return PLACE_FINE;
     memcpy(out_path, path, sizeof path);
-    if ((fault = look_at(path)) != PLACE_FINE || (directory = opendir(path)) == NULL)
+    if ((fault = look(path)) != PLACE_FINE || (directory = opendir(path)) == NULL)
         return fault;
     while (fault == PLACE_FINE && (entry = readdir(directory)) != NULL)
         if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0 &&
             file_path(out_path, path, entry->d_name) == OK)
-            fault = look_at(out_path);
+            fault = look(out_path);
     (void)closedir(directory);
     return fault;
+}
+
+enum place_fault place_look(const char *dir, const char *name, char out_path[PATH_MAX])
+{
+    return walk(dir, name, look_at, out_path);
+}
+
+bool place_find_link(const char *dir, char out_path[PATH_MAX])
+{
+    return walk(dir, "db", look_for_link, out_path) != PLACE_FINE ||
+           walk(dir, "held", look_for_link, out_path) != PLACE_FINE;
 }
 
 bool place_others_write(const char *dir)

@@ -12,6 +12,7 @@
 #include "proto/bug.h"
 #include "proto/wire.h"
 
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -19,6 +20,24 @@
 #define ASK_MS 10000
 
 /* --- at the start ------------------------------------------------------------------------- */
+
+bool address_is_any(const char *text)
+{
+    char host[ADDRESS_SIZE];
+    struct in6_addr v6;
+    struct in_addr v4;
+    uint16_t port;
+
+    if (address_parse(text, host, sizeof host, &port) != OK)
+        (void)snprintf(host, sizeof host, "%s", text);
+    if (inet_pton(AF_INET6, host, &v6) == 1)
+        return IN6_IS_ADDR_UNSPECIFIED(&v6) ||
+               (IN6_IS_ADDR_V4MAPPED(&v6) && v6.s6_addr32[3] == 0);
+    if (host[0] != '\0' && host[strlen(host) - 1] == '.')
+        host[strlen(host) - 1] = '\0';
+    /* Like the resolver, inet_aton() also reads 0, 0.0 and 0x0. */
+    return strcmp(host, "*") == 0 || (inet_aton(host, &v4) != 0 && v4.s_addr == INADDR_ANY);
+}
 
 /* The setting is HOST, which uses the port of `listen`, or HOST:PORT if a router forwards a
  * different port. */
@@ -69,6 +88,14 @@ enum status address_choose(struct node *node)
         else if ((status = from_setting(setting, port, self->advertise)) != OK)
             return status;
     }
+    /* Start all the same, because the node can still work and make outgoing connections. */
+    if (address_is_any(self->advertise)) {
+        log_event(LOG_ERROR,
+                  "event=address_refused error=\"%s " ADDRESS_ANY_ERROR
+                  "\" remedy=\"in chapterd.conf, " ADDRESS_ANY_REMEDY "\"",
+                  self->advertise);
+        self->advertise[0] = '\0';
+    }
     memmove(self->listen, listen, strlen(listen) + 1);
     return OK;
 }
@@ -80,6 +107,8 @@ static const struct roster_entry *outdated(const struct node *node)
 {
     const struct roster_node *place = roster_find(node, node->self->code);
 
+    if (node->self->is_hq && node->self->advertise[0] == '\0')
+        return NULL; /* the chapters keep the address that they have */
     return place != NULL && place->present && place->entry.state == CHAPTER_ENROLLED &&
                    strcmp(place->entry.address, node->self->advertise) != 0
                ? &place->entry

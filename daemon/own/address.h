@@ -17,6 +17,14 @@ struct announcement {
     int64_t due_ms; /* earliest next attempt to correct the roster */
 };
 
+#define ADDRESS_ANY_ERROR "names no machine, so other nodes could not connect to it"
+#define ADDRESS_ANY_REMEDY                                                                     \
+    "advertise this machine's public host name or IP address. 0.0.0.0 and :: are only for "    \
+    "listen"
+
+/* Check whether HOST or HOST:PORT stands for all of a machine's addresses, like *, 0.0.0.0 and
+ * :: in any spelling. */
+bool address_is_any(const char *text);
 /* Choose the addresses to listen on and to announce.  The configuration overrides the values
  * that `init` or `join` stored.  Returns TOO_LARGE or INVALID for a bad address. */
 enum status address_choose(struct node *node) MUST_CHECK;

@@ -4,6 +4,7 @@
 #include "daemon/program/addresses.h"
 
 #include "daemon/io/transport.h"
+#include "daemon/own/address.h"
 #include "daemon/program/command.h"
 #include "daemon/program/membership.h"
 #include "daemon/program/settings.h"
@@ -14,17 +15,17 @@
 #include <string.h>
 #include <unistd.h>
 
-static bool is_wildcard(const char *host)
-{
-    return strcmp(host, "*") == 0 || strcmp(host, "0.0.0.0") == 0 || strcmp(host, "::") == 0;
-}
-
 /* Choose the host that peers will connect to.  Prints an error and returns false on failure. */
 static bool choose_host(const char *listen_host, const char *advertise,
                         char out_host[ADDRESS_SIZE])
 {
     int length;
 
+    if (advertise != NULL && address_is_any(advertise)) {
+        command_error("--advertise %s " ADDRESS_ANY_ERROR, advertise);
+        command_remedy(ADDRESS_ANY_REMEDY);
+        return false;
+    }
     if (advertise != NULL) {
         length = snprintf(out_host, ADDRESS_SIZE, "%s", advertise);
         if (length > 0 && length < ADDRESS_SIZE && settings_is_host(out_host))
@@ -34,7 +35,7 @@ static bool choose_host(const char *listen_host, const char *advertise,
             "give a host name or an IP address without a port (the port comes from --listen)");
         return false;
     }
-    if (!is_wildcard(listen_host)) {
+    if (!address_is_any(listen_host)) {
         memcpy(out_host, listen_host, strlen(listen_host) + 1);
         return true;
     }
@@ -70,7 +71,7 @@ bool addresses_choose(const char *listen, const char *advertise, struct membersh
     }
     if (strlen(listen) >= ADDRESS_SIZE ||
         address_parse(listen, listen_host, sizeof listen_host, &port) != OK ||
-        (!is_wildcard(listen_host) && !settings_is_host(listen_host))) {
+        (strcmp(listen_host, "*") != 0 && !settings_is_host(listen_host))) {
         command_error("--listen %.300s is not in the format HOST:PORT", listen);
         command_remedy("give a port from 1 to 65534 (the next port is used too), for example "
                        "--listen '*:7440', 192.0.2.1:7440 or [2001:db8::1]:7440");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* check_config.c - Implement `chapterd check-config`. */
 
+#include "daemon/own/address.h"
 #include "daemon/program/proxy_settings.h"
 #include "daemon/program/service.h"
 #include "daemon/program/start_check.h"
@@ -84,6 +85,12 @@ int command_check_config(int argc, char **argv)
         command_remedy(
             "after an upgrade, start the daemon once, which keeps the value. Then "
             "delete that line. chapterctl members year shows and sets the grace period");
+        return COMMAND_FAILED;
+    }
+    if (address_is_any(config.settings.advertise_text)) {
+        command_error("%s:%zu: advertise " ADDRESS_ANY_ERROR, config.path,
+                      config.settings.advertise_line);
+        command_remedy(ADDRESS_ANY_REMEDY);
         return COMMAND_FAILED;
     }
     settings_print(stdout, &config.settings);

@@ -124,6 +124,7 @@ static enum status read_tree(const char *file, struct settings *settings,
         add_wrong(wrong, &error);
     }
     settings->file_grace_line = line_of(file, FILE_GRACE_SETTING);
+    settings->advertise_line = line_of(file, "advertise");
     return OK;
 }
 

@@ -9,6 +9,7 @@
 #include "daemon/io/directory.h"
 #include "daemon/io/full.h"
 #include "daemon/io/identity.h"
+#include "daemon/io/place.h"
 #include "daemon/io/store.h"
 #include "daemon/program/live_copy.h"
 #include "daemon/turn/config.h"
@@ -20,6 +21,7 @@
 #include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -166,6 +168,33 @@ static void explain_denied(const char *dir, const char *quoted, const char *list
     }
 }
 
+static void explain_link(const char *dir, const char *link, struct explanation *explanation)
+{
+    char target[PATH_MAX];
+    char from[QUOTED_SIZE];
+    char to[QUOTED_SIZE];
+
+    explain_say(
+        explanation,
+        "%s is a symbolic link, so an erasure could leave the person in the file that it "
+        "leads to. No data was changed.",
+        link);
+    (void)words_quote(to, sizeof to, link);
+    if (realpath(link, target) == NULL || !exists(dir, "db/data.mdb")) {
+        explain_advise(explanation,
+                       "if the link leads to this node's data, mount that disk and try again. "
+                       "Otherwise delete the link: rm %s",
+                       to);
+        return;
+    }
+    explain_advise(
+        explanation,
+        "while the daemon is stopped, run: rm %s && mv %s %s   (To use another disk, "
+        "move the whole directory there, and link or mount it as %s. After a move "
+        "between disks, HQ needs chapterd recover and its recovery key.)",
+        to, words_quote(from, sizeof from, target), to, dir);
+}
+
 static void explain_port(const char *listen, struct explanation *explanation)
 {
     char host[ADDRESS_SIZE];
@@ -290,6 +319,7 @@ void explain_open(const char *dir, const char *listen, enum status status,
                   struct explanation *out_explanation)
 {
     char quoted[QUOTED_SIZE];
+    char link[PATH_MAX];
 
     (void)words_quote(quoted, sizeof quoted, dir);
     explain_say(out_explanation, "%s: %s", dir, status_text(status));
@@ -301,6 +331,8 @@ void explain_open(const char *dir, const char *listen, enum status status,
         explain_locked(dir, out_explanation);
     } else if (status == NOT_FOUND) {
         explain_absent(dir, quoted, out_explanation);
+    } else if (status == DENIED && place_find_link(dir, link)) {
+        explain_link(dir, link, out_explanation);
     } else if (status == DENIED && full_look(dir) == FULL_READ_ONLY) {
         explain_full(dir, FULL_READ_ONLY, out_explanation);
     } else if (status == DENIED) {

@@ -203,6 +203,8 @@ int command_init(int argc, char **argv)
     given.dir = command_directory(given.dir, buffer);
     if (given.dir == NULL || !check_options(&given, &membership))
         return COMMAND_USAGE;
+    if (!given.service && !service_become_owner(given.dir))
+        return COMMAND_FAILED;
     command_harden(false);
     given.membership = &membership;
     return given.service ? found_in_service(&given) : found(&given);

@@ -537,7 +537,9 @@ static int prepare_and_run(struct join *join)
     if (!join_proxy_choose(&join->proxy, &join->token))
         return COMMAND_FAILED;
     join_proxy_repeat(&join->proxy, join->where, sizeof join->where);
-    return join->service ? put_in_service(join) : run(join);
+    if (join->service)
+        return put_in_service(join);
+    return service_become_owner(join->dir) ? run(join) : COMMAND_FAILED;
 }
 
 static bool read_preset(struct join *join)

@@ -306,7 +306,7 @@ int command_recover(int argc, char **argv)
     if ((dir = command_directory(dir, buffer)) == NULL)
         return COMMAND_USAGE;
     service = service_owns(dir);
-    if (service && service_become() != COMMAND_OK)
+    if (!service_become_owner(dir))
         return COMMAND_FAILED;
     command_harden(false);
     if ((status = membership_look(dir, &lock, &membership)) != OK)

@@ -9,6 +9,7 @@
 #include "daemon/io/sandbox.h"
 #include "daemon/io/store.h"
 #include "daemon/node.h"
+#include "daemon/own/address.h"
 #include "daemon/program/command.h"
 #include "daemon/program/config.h"
 #include "daemon/program/explain.h"
@@ -116,6 +117,15 @@ static enum status read_settings(const struct settings_source *source, struct sl
         out_wrong->list[0] = (struct settings_error){ .line = out_settings->file_grace_line,
                                                       .text = FILE_GRACE_ERROR,
                                                       .remedy = FILE_GRACE_REMEDY };
+        return INVALID;
+    }
+    if (status == OK && source->running != NULL &&
+        address_is_any(out_settings->advertise_text) &&
+        strcmp(out_settings->advertise_text, source->running->advertise_text) != 0) {
+        out_wrong->count = 1;
+        out_wrong->list[0] = (struct settings_error){ .line = out_settings->advertise_line,
+                                                      .text = "advertise " ADDRESS_ANY_ERROR,
+                                                      .remedy = ADDRESS_ANY_REMEDY };
         return INVALID;
     }
     if (status == OK && source->format != NULL)
@@ -526,7 +536,7 @@ int command_run(int argc, char **argv)
         !command_socket_fits(the_run.dir))
         return COMMAND_FAILED;
     reload_use_log(&the_run.settings);
-    if (service_owns(the_run.dir) && service_become() != COMMAND_OK)
+    if (!service_become_owner(the_run.dir))
         return COMMAND_FAILED;
     command_harden(the_run.settings.core_dumps);
     command_allow_files();

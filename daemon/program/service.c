@@ -87,17 +87,20 @@ static bool keep_low_ports(void)
     return syscall(SYS_capset, &header, rights) == 0;
 }
 
-static int become(const struct passwd *user)
+/* A user from a container or another machine may have no name here. */
+static bool become(const struct passwd *user)
 {
     const bool keeps = prctl(PR_SET_KEEPCAPS, 1L, 0L, 0L, 0L) == 0;
+    const int grouped =
+        user->pw_name != NULL ? initgroups(user->pw_name, user->pw_gid) : setgroups(0, NULL);
 
-    if (initgroups(user->pw_name, user->pw_gid) == 0 && setgid(user->pw_gid) == 0 &&
-        setuid(user->pw_uid) == 0 && (!keeps || keep_low_ports()))
-        return COMMAND_OK;
-    command_error("cannot switch to the user %s: %s", user->pw_name, strerror(errno));
+    if (grouped == 0 && setgid(user->pw_gid) == 0 && setuid(user->pw_uid) == 0 &&
+        (!keeps || keep_low_ports()))
+        return true;
+    command_error("cannot switch to user %u: %s", (unsigned)user->pw_uid, strerror(errno));
     command_remedy(
         "run the command as root, outside any container that restricts changing users");
-    return COMMAND_FAILED;
+    return false;
 }
 
 static const struct passwd *find_user(const char *name)
@@ -157,23 +160,36 @@ bool service_owns(const char *dir)
     return service_is_meant(NULL);
 }
 
-int service_become(void)
+/* The keys decide, because root may have made a node in another user's directory. */
+static bool find_owner(const char *dir, struct stat *out_found)
 {
-    const struct passwd *user = find_user(SERVICE_USER);
+    char keys[PATH_MAX];
 
-    return user != NULL ? become(user) : COMMAND_FAILED;
+    return (file_path(keys, dir, "keys") == OK && stat(keys, out_found) == 0) ||
+           stat(dir, out_found) == 0;
 }
 
 bool service_become_owner(const char *dir)
 {
+    char quoted[WORDS_QUOTED_SIZE(PATH_MAX)];
     const struct passwd *user;
     struct stat found;
 
-    if (geteuid() != 0 || stat(dir, &found) != 0 || found.st_uid == 0)
+    if (geteuid() != 0 || !find_owner(dir, &found) || found.st_uid == 0)
         return true;
-    if ((user = getpwuid(found.st_uid)) != NULL)
-        return become(user) == COMMAND_OK;
-    return setgroups(0, NULL) == 0 && setgid(found.st_gid) == 0 && setuid(found.st_uid) == 0;
+    user = getpwuid(found.st_uid);
+    if (!become(user != NULL
+                    ? user
+                    : &(struct passwd){ .pw_uid = found.st_uid, .pw_gid = found.st_gid }))
+        return false;
+    if (access(dir, X_OK) == 0)
+        return true;
+    command_error("the node in %s belongs to user %u, who cannot reach that directory", dir,
+                  (unsigned)found.st_uid);
+    command_remedy("move the directory, or give it to the user who will run the daemon: "
+                   "chown -R USER: %s",
+                   words_quote(quoted, sizeof quoted, dir));
+    return false;
 }
 
 const char *service_unit_of(const char *dir)
@@ -209,7 +225,8 @@ int service_work_as(const char *user_name, const char *dir, int (*work)(void *co
         return COMMAND_FAILED;
     (void)fflush(NULL);
     if ((child = fork()) == 0) {
-        if ((code = become(user)) == COMMAND_OK) {
+        code = COMMAND_FAILED;
+        if (become(user)) {
             (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
             code = work(context);
         }

@@ -3,8 +3,8 @@
  *
  * When root runs `chapterd init` or `chapterd join` without --dir, this module creates the
  * directory for the service's user and starts the service.  A new machine therefore needs only
- * that one command.  `restore`, `recover` and `run` use the module to switch to the service's
- * user. */
+ * that one command.  Every command that writes into DIR uses the module to switch from root to
+ * the node's user. */
 #ifndef CHAPTERD_PROGRAM_SERVICE_H
 #define CHAPTERD_PROGRAM_SERVICE_H
 
@@ -22,10 +22,9 @@ bool service_refuses_root(const char *dir);
 /* Return the only directory outside `dir` to which the service can write a backup, or NULL if
  * `dir` belongs neither to the service nor to a hosted chapter. */
 const char *service_backup_dir(const char *dir);
-/* Switch this process permanently to the service's user.  A file owned by root in DIR would
- * prevent the service from starting.  Prints an error and returns COMMAND_FAILED on failure. */
-int service_become(void);
-/* If the caller is root, do the same for the owner of `dir`.  Returns false on failure. */
+/* If the caller is root, switch this process permanently to the owner of the node in `dir`, or
+ * of `dir` if it has no node.  A file owned by root would prevent that user's next start.
+ * Prints an error and returns false on failure. */
 bool service_become_owner(const char *dir);
 /* Return the systemd unit that runs the node in `dir`, or NULL. */
 const char *service_unit_of(const char *dir);

@@ -61,6 +61,7 @@ struct settings {
     unsigned history_days;
     unsigned file_grace; /* as in struct node_config */
     size_t file_grace_line;
+    size_t advertise_line;
     enum log_form log_format;
     enum log_level log_level;
     struct proxy_address proxy;

@@ -11,6 +11,7 @@
 
 #include "daemon/io/directory.h"
 #include "daemon/io/file.h"
+#include "daemon/io/place.h"
 #include "daemon/program/live_copy.h"
 #include "daemon/program/membership.h"
 #include "daemon/program/service.h"
@@ -65,7 +66,8 @@ static enum status check_ports(const char *listen, const char *held)
 static enum status check_access(const char *dir)
 {
     static const char *const names[] = {
-        ".", "lock", "db", "db/data.mdb", "db/lock.mdb", ("db/" STORE_REDO_NAME)
+        ".",           "lock",        STORE_MARKER_NAME,      "db",
+        "db/data.mdb", "db/lock.mdb", ("db/" STORE_REDO_NAME)
     };
     char path[PATH_MAX];
 
@@ -73,7 +75,7 @@ static enum status check_access(const char *dir)
         if (file_path(path, dir, names[i]) == OK && access(path, R_OK | W_OK) != 0 &&
             status_of_errno(errno) == DENIED)
             return DENIED;
-    return OK;
+    return place_find_link(dir, path) ? DENIED : OK;
 }
 
 static bool check_settings(const struct config_file *config, struct explanation *out)
@@ -146,7 +148,7 @@ static const char *examine(const char *dir, const struct config_file *config,
     char path[PATH_MAX];
     struct stat found;
 
-    if (stat(dir, &found) == 0 && found.st_uid != geteuid()) {
+    if (geteuid() != 0 && stat(dir, &found) == 0 && found.st_uid != geteuid()) {
         explain_say(out, "only root and the daemon's user can examine %s", dir);
         explain_advise(out, "run the command again with sudo");
         return "unknown";

@@ -360,7 +360,8 @@ static void look_from_outside(struct diagnosis *diagnosis)
              "this node makes only outgoing connections and needs no open port");
         return;
     }
-    if (probe->answered && outcome->port[0] == REACHED_NO_ADDRESS) {
+    if (node->self->advertise[0] == '\0' ||
+        (probe->answered && outcome->port[0] == REACHED_NO_ADDRESS)) {
         (void)snprintf(remedy, sizeof remedy, ADVERTISE_REMEDY, diagnosis->dir);
         tell(diagnosis, "outside", remedy,
              "this node accepts connections, but its address is not in the list of chapters, "

@@ -17,6 +17,7 @@
 
 #include "daemon/io/fault.h"
 #include "daemon/io/file.h"
+#include "daemon/io/place.h"
 #include "daemon/io/store/filler.h"
 #include "daemon/io/store/marker.h"
 #include "daemon/io/store/meta.h"
@@ -312,9 +313,12 @@ static enum status put_in_place(struct store_copy *copy)
 
 enum status store_compact_finish(struct store_copy *copy)
 {
+    char link[PATH_MAX];
     enum status status;
 
     ASSERT(copy->table == TABLE_COUNT);
+    if (place_find_link(copy->dir, link)) /* made while the daemon runs */
+        return DENIED;
     if (copy->store->snapshots != 0)
         return AGAIN;
     /* The redo log also holds deleted data. */

@@ -182,6 +182,9 @@ enum status store_marker_check(struct store *store, const char *dir, bool *out_c
     }
     if (status != OK)
         return status;
+    /* A file that belongs to another user, such as root, is no sign of a copy. */
+    if (access(path, R_OK) != 0 && errno == EACCES)
+        return DENIED;
     *out_copied =
         !is_the_same(&stored, &found) || !read_file(path, id) ||
         (memcmp(id, stored.id, sizeof id) != 0 && memcmp(id, stored.former, sizeof id) != 0);

@@ -3,6 +3,7 @@
 #include "daemon/io/store/open.h"
 
 #include "daemon/io/file.h"
+#include "daemon/io/place.h"
 #include "daemon/io/store.h"
 #include "daemon/io/store/check.h"
 #include "daemon/io/store/env.h"
@@ -142,7 +143,7 @@ static enum status open_parts(struct store *store, const char *path, uint64_t ma
 enum status store_open(const char *dir, uint64_t map_size, struct store **out_store)
 {
     char path[PATH_MAX];
-    const enum status status = file_path(path, dir, "db");
+    const enum status status = place_find_link(dir, path) ? DENIED : file_path(path, dir, "db");
 
     return status == OK ? open_at(path, map_size, out_store) : status;
 }
