@@ -13,7 +13,7 @@ set(unsanitized_tests style samples "unit_(checker|pages|reader)" ".*bench"
     "e2e_(claims|commands|demo|explain|group|guides|idle|keys|moves|operator)_test.*"
     "e2e_(readme|terminal|tiers|trust|long_line|model|unreachable|upgrade|upgrade_older)_test.*"
     "e2e_(api_generated|api_recipes|big_year|building|container|newcomer)_test.*"
-    "e2e_web_(actions|days|doubts|download|federation|frame|guides|import|member)_test"
+    "e2e_web_(actions|days|doubts|download|federation|frame|guides|held|import|member)_test"
     "e2e_web_(problems|proxy|settings|signin|table|year)_test.*")
 
 # With sanitizers, .ci/run runs the tests in C that are not slow, and these.  They bring data from a

@@ -332,23 +332,23 @@ def test_a_date_is_closed_twice():
             browser.sees("main", "Closed twice")
 
 
-def test_a_backup_is_due():
-    """A backup on the same disk is not enough.  The status page still tells the sync state."""
+def test_nobody_holds_the_backup():
+    """A backup on the same machine is not enough.  The status page still tells the sync state."""
     with Dated(begins="2031-06-02 12:00") as f:
         fr = f.join("fr")
+        fr.ctl("keys", "backup")
         fr.add(name="Nora Petit")
+        f.hurry_until(lambda: fr.status()["node"]["held"]["current"], 300, "a held backup")
         f.pass_to("2031-06-20 12:00")
-        for code in "backup-due", "backup-not-away":
-            check(code in [x["code"] for x in fr.status()["notices"]], fr.status()["notices"])
-            with browser_of(fr) as browser:
-                browser.speak("en")
-                browser.press("Backup due", "#sync a.warn")
-                browser.sees(".status-page .sync", "Up to date")
-                check(not browser.all("#sync .reminders, #banner *"), "the reminder is repeated")
-            fr.ctl("backup", "--due")
+        f.hurry_until(lambda: fr.status()["node"]["held"]["unheld"], HEARD, "the alarm")
+        with browser_of(fr) as browser:
+            browser.speak("en")
+            browser.press("Not backed up", "#sync a.warn")
+            browser.sees(".status-page .sync", "Up to date")
+            check(not browser.all("#sync .reminders, #banner *"), "the alarm is repeated")
 
 
 if __name__ == "__main__":
     run(test_every_code_has_a_text, test_refusals_have_causes, test_problems_in_french,
         test_a_stopped_source, test_a_finding_leads_to_its_member, test_failing_backups,
-        test_a_date_is_closed_twice, test_a_backup_is_due)
+        test_a_date_is_closed_twice, test_nobody_holds_the_backup)

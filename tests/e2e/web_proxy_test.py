@@ -186,8 +186,7 @@ def try_proxy(name, configure):
                         upload(client)
                         check(f.hq.ask("counts")["memberships"] == 4000, "all rows have arrived")
                         f.hq.ctl("keys", "backup")
-                        check(client.ask("backup.confirm", file=download(client)[0])[0] == 200,
-                              "a backup passes the proxy")
+                        download(client)
             # The server is down.  A browser shows the proxy's error page, and asks for its icon.
             old = "/?token=" + client.token
             check(client.request("GET", old)[0] == 502, "an old link, without the server")

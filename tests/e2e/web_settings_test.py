@@ -22,9 +22,8 @@ def check_backup(node, browser):
     browser.sees("#backup .trouble", "No backup was made.")
     os.unlink(folder)
     browser.press("Back up now")
-    browser.press("Backups on this computer", "details:not([open]) summary")
     browser.sees("#backup", "Last backup: ")
-    browser.sees("#backup h3", "No copy somewhere else")
+    browser.sees("#backup h3", "No other computer has a backup yet")
     name, = os.listdir(folder)
     browser.sees("#backup code", os.path.join(folder, name))
     check(not browser.all("#backup .trouble"), "the failure is no longer shown")
@@ -140,12 +139,10 @@ def check_guide_links(browser):
 
 def download_backup(node, browser):
     """Return the saved file and the secret key."""
-    browser.sees("#backup", "you need a backup key")
-    check(not browser.all("button", "Download backup"), "a download is offered without a key")
     key = node.ctl("keys", "backup")[1]
     browser.driver.refresh()
     name, data = browser.download(lambda: browser.press("Download backup"))
-    browser.sees("#backup h3", "Last copy somewhere else")
+    browser.sees("#message", "The backup was downloaded")
     browser.fits("backup")
     with open(os.path.join(node.federation.dir, name), "wb") as file:
         file.write(data)

@@ -116,7 +116,7 @@ def back_up(node, browser):
     browser.press("Backups on this computer")
     browser.press("Back up now")
     browser.sees("#message", "The backup was saved")
-    check(not node.status()["node"]["backup"]["due"], "a backup is still due")
+    check(node.status()["node"]["backup"]["time"], "no backup is recorded")
 
 
 def test_a_secretarys_year():
