@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""An operator's slips with a node's directory: symbolic links, sudo, and an address that names no machine."""
+"""An operator's slips: symbolic links, sudo, and an address that names no machine."""
 
 import json
 import os
@@ -34,7 +34,7 @@ def test_a_symbolic_link_is_refused():
 
         os.rename(path, away + ".mdb")
         os.symlink(away + ".mdb", path)
-        check(hq.ctl("compact", check=False)[0] == 1 and os.path.islink(path), "a later link was replaced")
+        check(hq.ctl("compact", check=False)[0] == 1 and os.path.islink(path), "the link is gone")
         check("is a symbolic link" in hq.ctl("status", check=False, advises=False)[1], "no alarm")
 
 
@@ -54,11 +54,11 @@ def test_root_works_as_the_owner():
         hq.stop()
         subprocess.run(["chown", "-R", f"{OWNER}:{OWNER}", hq.dir], check=True)
         os.chmod(f.dir, 0o700)
-        check("cannot reach" in f.daemon("run", "--dir", hq.dir, check=False)[2], "out of the owner's reach")
+        check("cannot reach" in f.daemon("run", "--dir", hq.dir, check=False)[2], "no reason")
         os.chmod(f.dir, 0o711)
         hq.start().ctl("compact")
-        for command in (["init", "--hq", "--listen", f"{f.host}:{free_port_pair(f.host)}"], ["join", token],
-                        ["restore", backup]):
+        for command in (["init", "--hq", "--listen", f"{f.host}:{free_port_pair(f.host)}"],
+                        ["join", token], ["restore", backup]):
             new = os.path.join(f.dir, command[0])
             os.mkdir(new)
             os.chown(new, OWNER, OWNER)
@@ -69,8 +69,9 @@ def test_root_works_as_the_owner():
 
         marker = os.path.join(hq.dir, "run-marker")
         os.chown(marker, 0, 0)
-        run = subprocess.run([shutil.copy(os.path.join(BIN, "chapterd"), f.dir), "run", "--dir", hq.dir], user=OWNER,
-                             capture_output=True, text=True, timeout=60)
+        program = shutil.copy(os.path.join(BIN, "chapterd"), f.dir)
+        run = subprocess.run([program, "run", "--dir", hq.dir], user=OWNER, capture_output=True,
+                             text=True, timeout=60)
         check(run.returncode == 1 and f"chown -R {OWNER}" in run.stderr, run.stderr)
         os.chown(marker, OWNER, OWNER)
         check(hq.start().add(name="Ann")["ok"], "HQ takes itself for a copy")
@@ -93,7 +94,7 @@ def test_no_node_advertises_every_address():
                 check(code == 1 and "names no machine" in out + err, out + err)
             node.stop()
             node.start()
-        check("advertise" in hq.ctl("invite", "it", check=False)[2], "HQ invites without an address")
+        check("advertise" in hq.ctl("invite", "it", check=False)[2], "HQ makes a useless token")
 
         def addresses():
             return {chapter["chapter"]: chapter["address"] or "" for chapter in fr.json("chapters")}
@@ -103,4 +104,5 @@ def test_no_node_advertises_every_address():
 
 
 if __name__ == "__main__":
-    main(test_a_symbolic_link_is_refused, test_root_works_as_the_owner, test_no_node_advertises_every_address)
+    main(test_a_symbolic_link_is_refused, test_root_works_as_the_owner,
+         test_no_node_advertises_every_address)
