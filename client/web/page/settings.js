@@ -27,7 +27,7 @@ export async function showSettings(main, page) {
     const sections = [
         ["year", _("Membership year"), guideLink(_("How the year works"), "guide", "set-your-membership-year"), drawYear],
         page.isHq && ["classes", _("Classes"), guideLink(_("How classes work"), "hq", "classes"), drawClassList],
-        ["backup", _("Backup"), guideLink(_("How backups work"), "guide", "make-a-backup"), drawBackup],
+        ["backup", _("Backup"), guideLink(_("How backups work"), "guide", "keep-your-paper-key"), drawBackup],
         !page.isHq && ["holding", _("Backup of headquarters"), _("Up to three chapters hold it, in case headquarters loses its computer."), drawHolding],
         ["access", _("Access"), guideLink(_("Hand over to a successor"), "guide", "hand-over-to-a-successor"), drawAccess],
     ].filter(Boolean);
