@@ -474,8 +474,7 @@ static int run_node(struct run *run)
             LOG_WARNING,
             "event=live_copy remedy=\"this directory is a file copy of a running node. Its "
             "shared records are intact, but data that only this node has may be wrong or "
-            "missing. Restore a recent backup instead if you have one. Make backups with "
-            "chapterctl backup FILE.\"");
+            "missing. Restore a recent backup instead if you have one.\"");
     say_ready(node);
     notify_ready();
     return turn_until_stopped(run, node);

@@ -43,7 +43,7 @@
     X(backup_dir, path, "", RESTART,                                                           \
       "Allow backups only in this directory. Empty means anywhere but system directories.")    \
     X(backups_copied, copied, "no", NOW,                                                       \
-      "Say yes if your own job copies the backups away, to end the reminders to do so.")       \
+      "Say yes if your own job copies the backups away, so that no holder is needed.")         \
     X(proxy, proxy, "", RESTART,                                                               \
       "Connect through http://HOST:PORT or socks5://HOST:PORT. Empty means directly.")         \
     X(proxy_credentials, credentials, "", RESTART,                                             \

@@ -152,12 +152,12 @@ def check_header_fits(browser):
 
 def check_root_cause(browser):
     """The effects of a suspension would say that changes are saved."""
-    codes = ["hq-offline", "backup-due", "hq-refuses", "suspended"]
+    codes = ["hq-offline", "backup-unheld", "hq-refuses", "suspended"]
     shown = browser.driver.execute_async_script("""
         const [codes, done] = arguments;
         import("/alarms.js").then(({ problemsOf }) =>
             done(problemsOf(codes.map((code) => ({ code }))).map(({ code }) => code)));""", codes)
-    check(shown == ["suspended", "backup-due"], shown)
+    check(shown == ["suspended", "backup-unheld"], shown)
 
 
 def check_messages(browser):
