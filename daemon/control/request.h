@@ -142,6 +142,7 @@ enum argument_form {
     X(type, FORM_TEXT)                                                                         \
     X(undated, FORM_BOOL)                                                                      \
     X(undoable, FORM_BOOL)                                                                     \
+    X(unencrypted, FORM_BOOL)                                                                  \
     X(versions, FORM_LIST)                                                                     \
     X(wait_ms, FORM_UINT)                                                                      \
     X(who, FORM_TEXT)                                                                          \

@@ -322,6 +322,60 @@ enum status identity_promote_next_curve(const char *dir)
     return promote(dir, NEXT_CURVE_FILE, CURVE_FILE);
 }
 
+/* --- the waiting backup key ----------------------------------------------------------- */
+
+static enum status make_backup_key(const char *dir, struct age_key_pair *out_key)
+{
+    CLEANUP(age_key_wipe) struct age_key_pair key = { 0 };
+    char text[AGE_KEY_TEXT_SIZE];
+    char path[PATH_MAX];
+    enum status status = file_path(path, dir, IDENTITY_BACKUP_KEY_FILE);
+
+    if (status != OK)
+        return status;
+    age_key_make(&key);
+    age_key_format(&key, text);
+    if ((status = file_write_safely(path, 0600, slice_of_text(text))) == OK)
+        *out_key = key;
+    sodium_memzero(text, sizeof text);
+    return status;
+}
+
+static enum status load_backup_key(const char *dir, struct age_key_pair *out_key)
+{
+    CLEANUP(file_close) int fd = -1;
+    char text[AGE_KEY_TEXT_SIZE];
+    char path[PATH_MAX];
+    enum status status = file_path(path, dir, IDENTITY_BACKUP_KEY_FILE);
+    ssize_t size;
+
+    if (status != OK)
+        return status;
+    fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+    if (fd < 0 || (size = read(fd, text, sizeof text)) < 0)
+        return status_of_errno(errno);
+    status = age_key_parse(slice_of(text, (size_t)size), out_key) ? OK : INVALID;
+    sodium_memzero(text, sizeof text);
+    return status;
+}
+
+enum status identity_waiting_backup_key(const char *dir, struct age_key_pair *out_key)
+{
+    const enum status status = load_backup_key(dir, out_key);
+
+    return status == NOT_FOUND || status == INVALID ? make_backup_key(dir, out_key) : status;
+}
+
+enum status identity_delete_backup_key(const char *dir)
+{
+    char path[PATH_MAX];
+    const enum status status = file_path(path, dir, IDENTITY_BACKUP_KEY_FILE);
+
+    if (status != OK || !file_exists(dir, IDENTITY_BACKUP_KEY_FILE))
+        return status;
+    return unlink(path) == 0 ? file_sync_parent(path) : status_of_errno(errno);
+}
+
 /* --- key generation and the recovery key ---------------------------------------------- */
 
 void identity_make_sign_key(struct sign_key *out_key)
@@ -337,6 +391,7 @@ void identity_make_sign_key(struct sign_key *out_key)
 #define RECOVERY_TAG "chapterd rec 1\0" /* 16 bytes with the final NUL */
 #define RECOVERY_CHECK_SIZE 3
 #define RECOVERY_SIZE (SEED_SIZE + RECOVERY_CHECK_SIZE) /* 35 bytes are exactly 56 characters */
+#define RECOVERY_DIGITS (RECOVERY_SIZE * 8 / 5)
 #define RECOVERY_GROUP 4
 
 /* Crockford's base32 omits I, L, O and U, which are easily misread. */
@@ -426,4 +481,24 @@ enum status identity_parse_recovery(const char *text, struct sign_key *out_key)
     sodium_memzero(bytes, sizeof bytes);
     sodium_memzero(&bits, sizeof bits);
     return status;
+}
+
+/* The checksum identifies a key, so try the latest RECOVERY_DIGITS digits at each position. */
+void identity_find_recovery(struct slice text, struct age_identities *keys)
+{
+    char window[sizeof RECOVERY_PREFIX + RECOVERY_DIGITS] = RECOVERY_PREFIX;
+    char *digits = window + strlen(RECOVERY_PREFIX);
+    struct sign_key key;
+
+    memset(digits, ' ', RECOVERY_DIGITS);
+    for (size_t i = 0; i < text.size && keys->count < AGE_IDENTITIES_MAX; i++) {
+        if (recovery_digit((char)text.data[i]) < 0)
+            continue;
+        memmove(digits, digits + 1, RECOVERY_DIGITS - 1);
+        digits[RECOVERY_DIGITS - 1] = (char)text.data[i];
+        if (identity_parse_recovery(window, &key) == OK)
+            (void)crypto_sign_ed25519_sk_to_curve25519(keys->keys[keys->count++], key.secret);
+    }
+    sodium_memzero(window, sizeof window);
+    sodium_memzero(&key, sizeof key);
 }

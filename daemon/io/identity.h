@@ -8,7 +8,10 @@
 #ifndef CHAPTERD_IDENTITY_H
 #define CHAPTERD_IDENTITY_H
 
+#include "proto/base/age_key.h"
 #include "proto/head.h"
+
+#define IDENTITY_BACKUP_KEY_FILE "keys/backup"
 
 struct identity {
     struct sign_key sign;
@@ -43,6 +46,11 @@ enum status identity_promote_next(const char *dir) MUST_CHECK;
 enum status identity_make_next_curve(const char *dir, uint8_t out_public[KEY_SIZE]) MUST_CHECK;
 enum status identity_load_next_curve(const char *dir, struct identity *identity) MUST_CHECK;
 enum status identity_promote_next_curve(const char *dir) MUST_CHECK;
+/* Load the backup key that waits until the user has saved it, and make one if there is none.
+ * Its file is a key file for `chapterd restore`. The caller wipes the key. */
+enum status identity_waiting_backup_key(const char *dir,
+                                        struct age_key_pair *out_key) MUST_CHECK;
+enum status identity_delete_backup_key(const char *dir) MUST_CHECK;
 /* Generate an Ed25519 key pair. */
 void identity_make_sign_key(struct sign_key *out_key);
 /* Format a signing key for writing down on paper: "recovery1-" and 14 groups of 4 characters,
@@ -52,5 +60,8 @@ void identity_make_sign_key(struct sign_key *out_key);
 void identity_format_recovery(const struct sign_key *key, char out_text[128]);
 /* Parse that format. Return INVALID if the text is malformed or its checksum is wrong. */
 enum status identity_parse_recovery(const char *text, struct sign_key *out_key) MUST_CHECK;
+/* Add the recovery keys in a key file to `keys`, converted so that they open HQ's backups. As
+ * in age_identities_parse(), the layout, the encoding and any other text do not matter. */
+void identity_find_recovery(struct slice text, struct age_identities *keys);
 
 #endif

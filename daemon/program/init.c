@@ -94,7 +94,7 @@ static int report(const struct init_options *options, const struct membership *m
     command_print("%s", "");
     command_print("Store the recovery key below offline. It is shown only once and is not "
                   "saved anywhere.");
-    command_print("HQ needs it after a restore from a backup, and to replace a lost or stolen "
+    command_print("It opens HQ's backups. HQ also needs it after a restore, and to replace a "
                   "signing key.");
     command_print("%s", "");
     command_print("  %s", text);
@@ -102,7 +102,6 @@ static int report(const struct init_options *options, const struct membership *m
     if (!options->service) {
         command_print("Next:");
         command_print("  chapterd run --dir %s", quoted);
-        command_print("  chapterctl -s %s%s keys backup", quoted, CONTROL_PATH_SUFFIX);
         command_print("  chapterctl -s %s%s invite fr", quoted, CONTROL_PATH_SUFFIX);
     }
     printed = command_flush();
@@ -156,8 +155,6 @@ static int found(void *context)
     code = status == OK ? report(options, membership, &recovery)
                         : explain_failure(options->dir, status);
     sodium_memzero(&recovery, sizeof recovery);
-    if (code == COMMAND_OK && options->service)
-        membership_offer_backup_key(options->dir);
     return code;
 }
 
@@ -169,8 +166,6 @@ static int found_in_service(struct init_options *options)
         (code = service_start(options->dir)) != COMMAND_OK)
         return code;
     command_print("HQ is running as a system service and will start at boot. Next:");
-    command_print("  chapterctl keys backup                          create the key that "
-                  "encrypts backups");
     command_print("  chapterctl backup /var/backups/chapterd/first   back up HQ's keys, which "
                   "exist nowhere else");
     command_print("  chapterctl invite fr                            create a token for a "

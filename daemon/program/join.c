@@ -404,12 +404,10 @@ static int report_joined(const struct join *join)
                       "only. The federation's counts by country and by month of joining show "
                       "this chapter's members as unknown, also at HQ. To undo this: chapterctl "
                       "tiers preset default");
-    if (join->service && !join->hosted) /* a hosted chapter's key is for its secretary */
-        membership_offer_backup_key(join->dir);
     if (!join->service) {
         command_print("Next: chapterd run --dir %s", join->quoted);
         command_print(
-            "Then create the key that encrypts backups: chapterctl -s %s%s keys backup",
+            "Then print the key that opens your backups: chapterctl -s %s%s keys backup",
             join->quoted, CONTROL_PATH_SUFFIX);
     }
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
@@ -523,7 +521,7 @@ static int put_in_service(struct join *join)
     command_print("This chapter is running as a system service and will start at boot. Next:");
     command_print(
         "  chapterctl import FILE        preview an import of members from a spreadsheet");
-    command_print("  chapterctl keys backup        create the key that encrypts backups");
+    command_print("  chapterctl keys backup        print the key that opens your backups");
     command_print("  chapterctl status             see which chapters are in sync");
     command_print("  usermod -aG chapterd USER     let USER see the status without being root");
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;

@@ -6,13 +6,9 @@
 #include "daemon/io/directory.h"
 #include "daemon/io/identity.h"
 #include "daemon/io/store.h"
-#include "daemon/program/command.h"
 #include "daemon/turn/meta.h"
-#include "proto/base/age_key.h"
 
-#include <sodium.h>
 #include <string.h>
-#include <unistd.h>
 
 static enum status get_membership(struct store_txn *txn, struct membership *membership)
 {
@@ -99,39 +95,6 @@ enum status membership_store(const char *dir, const struct membership *membershi
         (status = put_membership(&txn, membership)) != OK)
         return status;
     return store_commit_turn(&txn);
-}
-
-/* Ask a question, and check whether the answer begins with one of the characters in `yes`. */
-static bool agrees(const char *question, const char *yes)
-{
-    char answer[256];
-
-    return printf("\n%s ", question) > 0 && fflush(stdout) == 0 &&
-           fgets(answer, sizeof answer, stdin) != NULL && strspn(answer, yes) > 0;
-}
-
-void membership_offer_backup_key(const char *dir)
-{
-    CLEANUP(store_close) struct store *store = NULL;
-    CLEANUP(store_abort) struct store_txn txn = { 0 };
-    struct age_key_pair key;
-
-    if (tcgetpgrp(STDIN_FILENO) != getpgrp() || isatty(STDOUT_FILENO) != 1 ||
-        !agrees("Create the key that encrypts backups? You keep it on paper. [Y/n]", "yY\n"))
-        return;
-    age_key_make(&key);
-    age_key_print(stdout, &key);
-    const bool is_set =
-        agrees("No backup can be restored without this key. Have you saved it? [y/N]", "yY") &&
-        store_open(dir, STORE_SIZE_DEFAULT, &store) == OK &&
-        store_begin_write(store, &txn) == OK &&
-        store_put_meta(&txn, META_BACKUP_KEY, slice_of_text(key.recipient)) == OK &&
-        store_commit_turn(&txn) == OK;
-
-    command_print(
-        is_set ? "The backup key is set, so skip the step chapterctl keys backup."
-               : "This key was not set. Create another one with chapterctl keys backup.");
-    sodium_memzero(&key, sizeof key);
 }
 
 enum status membership_look(const char *dir, int *lock, struct membership *out_membership)

@@ -30,9 +30,6 @@ struct membership {
 enum status membership_load(const char *dir, struct membership *out_membership) MUST_CHECK;
 /* Write the membership, creating the store if necessary. */
 enum status membership_store(const char *dir, const struct membership *membership) MUST_CHECK;
-/* At a terminal, offer to create the backup key of a new system service.  Other nodes are often
- * trials, whose commands are pasted.  A question would take the next line for its answer. */
-void membership_offer_backup_key(const char *dir);
 /* Lock `dir` if it exists, and read its membership.  Returns NOT_FOUND if it has none. */
 enum status membership_look(const char *dir, int *lock,
                             struct membership *out_membership) MUST_CHECK;

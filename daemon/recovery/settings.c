@@ -14,7 +14,7 @@
 #include "daemon/records/restored.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/backup.h"
+#include "daemon/turn/backup_key.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
@@ -38,7 +38,7 @@ static enum status describe(struct node *node, enum setting setting, struct mp_w
 {
     char key[AGE_RECIPIENT_SIZE] = "";
     struct former_rule rule = { .years = 0 };
-    const enum status status = setting == BACKUP_KEY  ? backup_key_read(&node->turn->txn, key)
+    const enum status status = setting == BACKUP_KEY  ? backup_key_chosen(&node->turn->txn, key)
                                : setting == RETENTION ? retention_get(node, &rule)
                                                       : OK;
 
@@ -66,6 +66,16 @@ static bool read_tiers(struct slice value, struct tier_config *config)
     return tiers_read(value_is_removal(value) ? slice_of_text("\x80") : value, config) == OK;
 }
 
+/* A chapter that was rebuilt, or restored without a key, keeps the key that it has made,
+ * because the earlier paper may be lost.  The next turn dates its own value later. */
+static bool keeps_own_key(struct node *node)
+{
+    const struct restored report = restored_get(node);
+
+    return backup_key_waits(node, &node->turn->txn) ||
+           (!node->self->is_hq && report.went_back_s != 0 && report.copy_s == 0);
+}
+
 /* Put a value into force, unless it is malformed. */
 static enum status apply(struct node *node, enum setting setting, struct slice value)
 {
@@ -77,6 +87,8 @@ static enum status apply(struct node *node, enum setting setting, struct slice v
     struct mp_reader reader;
     enum status status;
 
+    if (setting == BACKUP_KEY && keeps_own_key(node))
+        return OK;
     mp_reader_init(&reader, value);
     log_event(LOG_NOTICE, "event=setting_recovered setting=%s", names[setting]);
     switch (setting) {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* settings.h - Keep a copy of this node's local settings in its feed (R26.6).
  *
- * The tiers, the retention rule, the backup key and the source stay where their modules keep
- * them.  This module notices their changes, and dates each one.  Whenever two versions of a
- * setting meet, the later one wins, so their order of arrival does not matter. */
+ * The tiers, the retention rule, a chosen backup key and the source stay where their modules
+ * keep them.  This module notices their changes, and dates each one.  Whenever two versions of
+ * a setting meet, the later one wins, so their order of arrival does not matter. */
 #ifndef CHAPTERD_RECOVERY_SETTINGS_H
 #define CHAPTERD_RECOVERY_SETTINGS_H
 

@@ -5,7 +5,6 @@
 #include "daemon/io/file.h"
 #include "daemon/turn/commit.h"
 #include "daemon/turn/jobs.h"
-#include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -17,24 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-enum status backup_key_read(struct store_txn *txn, char out[AGE_RECIPIENT_SIZE])
-{
-    uint8_t key[AGE_KEY_SIZE];
-    struct slice text;
-    const enum status status = store_get_meta(txn, META_BACKUP_KEY, &text);
-
-    if (status == NOT_FOUND) {
-        out[0] = '\0';
-        return OK;
-    }
-    if (status != OK)
-        return status;
-    if (!age_recipient_parse(text, key))
-        return STORE_DAMAGED;
-    age_recipient_format(key, out);
-    return OK;
-}
 
 bool backup_find_series(const struct node *node, struct backup_series *out)
 {

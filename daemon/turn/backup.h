@@ -12,6 +12,7 @@
 
 #include "daemon/io/backup_fault.h"
 #include "daemon/io/backup_series.h"
+#include "daemon/turn/backup_key.h"
 
 struct node;
 struct store;
@@ -46,8 +47,6 @@ struct backup_job {
     atomic_bool done;
 };
 
-/* Get the public key to which this node's backups are encrypted, or "" if it has none. */
-enum status backup_key_read(struct store_txn *txn, char out[AGE_RECIPIENT_SIZE]) MUST_CHECK;
 /* Describe this node's series as of now.  Return false if its directory's path is too long. */
 bool backup_find_series(const struct node *node, struct backup_series *out);
 /* Start a backup and take ownership of the job, which must be on the heap with `path`,

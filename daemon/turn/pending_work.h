@@ -35,7 +35,8 @@ struct pending_work {
     uint64_t member_rows[ORIGINS_MAX]; /* by feed: members stored since its last head */
     bool reminders_known;              /* nothing is new for erasure/remind.h */
     bool lapses_recovered;             /* the daily job must look for early lapses */
-    bool read_back; /* a recovery has made members uncertain (gate/uncertain.h) */
+    bool read_back;        /* a recovery has made members uncertain (gate/uncertain.h) */
+    bool backup_key_saved; /* delete the waiting key after the commit (turn/backup_key.h) */
     bool sweep_more;
     int64_t compact_at_ms; /* when a compaction is due; 0: none is */
     int64_t compact_not_before_ms;

@@ -15,6 +15,7 @@
 #define KEY_DIGITS 52
 #define DIGITS 58
 #define GROUP 4
+#define CONFIRMED_DIGITS 8
 
 static const char alphabet[] = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
 
@@ -60,18 +61,33 @@ static void encode(const char *prefix, const uint8_t key[AGE_KEY_SIZE], char *ou
     sodium_memzero(digits, sizeof digits);
 }
 
-/* Decode the DIGITS characters at `text`.  The letters that Bech32 omits stand for the
- * characters that they resemble. */
-static bool decode(const char *prefix, const char *text, uint8_t out_key[AGE_KEY_SIZE])
+/* Return an ASCII letter in lower case, a digit as it is, and NUL for any other byte. */
+static char letter_of(uint8_t byte)
+{
+    const bool counts =
+        (byte >= '0' && byte <= '9') || ((byte | 32) >= 'a' && (byte | 32) <= 'z');
+
+    return (char)(counts ? byte | 32 : 0);
+}
+
+/* The letters that Bech32 omits stand for the characters that they resemble. */
+static char meant_by(char letter)
 {
     static const char omitted[] = "1bio";
     static const char meant[] = "l8l0";
+    const char *alike = memchr(omitted, letter, sizeof omitted - 1);
+
+    return (char)(alike != NULL ? meant[alike - omitted] : letter);
+}
+
+/* Decode the DIGITS characters at `text`. */
+static bool decode(const char *prefix, const char *text, uint8_t out_key[AGE_KEY_SIZE])
+{
     uint8_t digits[DIGITS] = { 0 };
     bool valid = true;
 
     for (size_t i = 0; i < DIGITS && valid; i++) {
-        const char *alike = memchr(omitted, text[i], sizeof omitted - 1);
-        const char *found = memchr(alphabet, alike ? meant[alike - omitted] : text[i], 32);
+        const char *found = memchr(alphabet, meant_by(text[i]), 32);
 
         valid = found != NULL;
         digits[i] = valid ? (uint8_t)(found - alphabet) : 0;
@@ -107,26 +123,27 @@ bool age_recipient_parse(struct slice text, uint8_t out_key[AGE_KEY_SIZE])
     return true;
 }
 
-void age_key_print(FILE *file, const struct age_key_pair *key)
+void age_key_format(const struct age_key_pair *key, char out[AGE_KEY_TEXT_SIZE])
 {
-    fprintf(file,
-            "# Secret key for chapterd backups. Keep it apart from the backups.\n"
-            "# public key: %s\n%s\n#\n# The same key, for copying by hand:\n#   %.*s\n",
-            key->recipient, key->identity, PAPER_PREFIX, key->paper);
+    int size =
+        snprintf(out, AGE_KEY_TEXT_SIZE,
+                 "# Secret key for chapterd backups. Keep it apart from the backups.\n"
+                 "# public key: %s\n%s\n#\n# The same key, for copying by hand:\n#   %.*s\n",
+                 key->recipient, key->identity, PAPER_PREFIX, key->paper);
+
     for (size_t at = PAPER_PREFIX; at < AGE_PAPER_SIZE - 1; at += PAPER_ROW)
-        fprintf(file, "#  %.*s\n", PAPER_ROW, key->paper + at);
+        size += snprintf(out + size, AGE_KEY_TEXT_SIZE - (size_t)size, "#  %.*s\n", PAPER_ROW,
+                         key->paper + at);
 }
 
-void age_key_make(struct age_key_pair *out)
+static void pair_of(const uint8_t secret[AGE_KEY_SIZE], struct age_key_pair *out)
 {
-    uint8_t secret[AGE_KEY_SIZE];
     uint8_t public_key[AGE_KEY_SIZE];
     char *paper = out->paper;
 
-    crypto_box_keypair(public_key, secret);
+    (void)crypto_scalarmult_base(public_key, secret);
     age_recipient_format(public_key, out->recipient);
     encode(IDENTITY_PREFIX, secret, out->identity, AGE_IDENTITY_SIZE);
-    sodium_memzero(secret, sizeof secret);
     for (size_t i = 0; i < AGE_IDENTITY_SIZE; i++) {
         if (out->identity[i] >= 'a')
             out->identity[i] -= 'a' - 'A';
@@ -134,6 +151,50 @@ void age_key_make(struct age_key_pair *out)
             *paper++ = ' ';
         *paper++ = out->identity[i];
     }
+}
+
+void age_key_make(struct age_key_pair *out)
+{
+    uint8_t secret[AGE_KEY_SIZE];
+
+    randombytes_buf(secret, sizeof secret);
+    pair_of(secret, out);
+    sodium_memzero(secret, sizeof secret);
+}
+
+bool age_key_parse(struct slice text, struct age_key_pair *out)
+{
+    struct age_identities found;
+
+    age_identities_parse(text, &found);
+    const bool has_key = found.count > 0;
+
+    if (has_key)
+        pair_of(found.keys[0], out);
+    sodium_memzero(&found, sizeof found);
+    return has_key;
+}
+
+void age_key_wipe(struct age_key_pair *key)
+{
+    sodium_memzero(key, sizeof *key);
+}
+
+bool age_key_ends_with(const struct age_key_pair *key, struct slice typed)
+{
+    const char *end = key->identity + AGE_IDENTITY_SIZE - 1;
+    int matched = 0;
+
+    for (size_t i = typed.size; i > 0 && matched < CONFIRMED_DIGITS; i--) {
+        const char letter = letter_of(typed.data[i - 1]);
+
+        if (letter == '\0')
+            continue;
+        matched++;
+        if (meant_by(letter) != letter_of((uint8_t)end[-matched]))
+            return false;
+    }
+    return matched == CONFIRMED_DIGITS;
 }
 
 static enum age_key_mistake mistake_in(const char *letters)
@@ -160,12 +221,9 @@ void age_identities_parse(struct slice text, struct age_identities *out)
     char letters[AGE_KEY_FILE_SIZE_MAX + 1];
     size_t size = 0;
 
-    for (size_t i = 0; i < text.size && i < AGE_KEY_FILE_SIZE_MAX; i++) {
-        const uint8_t byte = text.data[i];
-
-        if ((byte >= '0' && byte <= '9') || ((byte | 32) >= 'a' && (byte | 32) <= 'z'))
-            letters[size++] = (char)(byte | 32);
-    }
+    for (size_t i = 0; i < text.size && i < AGE_KEY_FILE_SIZE_MAX; i++)
+        if (letter_of(text.data[i]) != '\0')
+            letters[size++] = letter_of(text.data[i]);
     letters[size] = '\0';
     /* The checksum identifies a key, so a mistyped or missing prefix does no harm. */
     out->count = 0;

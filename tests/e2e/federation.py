@@ -145,6 +145,13 @@ def fit_marker(directory):
     subprocess.run([os.path.join(BIN, "fit_marker"), directory], check=True)
 
 
+def is_encrypted(path):
+    if not os.path.isfile(path) or not os.access(path, os.R_OK):
+        return False
+    with open(path, "rb") as file:
+        return file.read(16).startswith((b"age-encryption", b"chapterd held"))
+
+
 class Node:
     def __init__(self, federation, code, port=None):
         self.federation = federation
@@ -156,6 +163,7 @@ class Node:
         self.log = os.path.join(federation.dir, code + ".log")
         self.process = None
         self.options = []  # of chapterd run
+        self.paper = None  # the backup key that save_key() has kept
         self.control = Control(self.socket)
 
     def start(self, wait=True, prefix=()):
@@ -166,7 +174,18 @@ class Node:
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=die_with_parent)
         if wait:
             wait_until(self.answers, 30, "%s does not answer; its log: %s" % (self.code, self.log))
+            self.save_key()
         return self
+
+    def save_key(self):
+        """Do as a secretary does: keep a chapter's waiting backup key, and confirm that."""
+        if not self.federation.keeps_papers or not os.path.exists(self.dir + "/keys/backup"):
+            return
+        with Control(self.socket) as control, contextlib.suppress(Refused, Silent):  # a full disk
+            if secret := control.ask("keys.waiting", 10 * SLOW)["secret"]:
+                self.paper = secret
+                self.federation.papers.append(secret)
+                control.ask("keys.confirm", 10 * SLOW, secret=secret[-8:])
 
     def answers(self):
         self.has_not_ended()
@@ -213,6 +232,8 @@ class Node:
         if check and run.returncode != 0:
             raise Failed("chapterctl %s at %s: exit %d\n%s%s" % (
                 " ".join(args), self.code, run.returncode, run.stdout[-2000:], run.stderr[-2000:]))
+        if "keys" in args and "backup" in args:
+            self.federation.papers.append(run.stdout)
         if advises and self.bin == BIN and WITHOUT_ADVICE.isdisjoint(args):
             for line in advice_without_node(run.stdout + run.stderr, self.code):
                 raise Failed("chapterctl %s at %s: this would run at another node: %s" % (
@@ -248,6 +269,7 @@ class Node:
 
     def wait_roster(self):
         wait_until(self.has_roster, MENDED, self.code + " has HQ's roster")
+        self.save_key()
 
     def status(self):
         """Return what `chapterctl --json status` prints, without the cost of a process.  The
@@ -333,12 +355,14 @@ class Federation:
     host = "127.0.0.1"
     bin = BIN  # a node may run another version than the others
     answers_grace = True  # False: leave it to the test to choose HQ's grace period
+    keeps_papers = True  # False: leave it to the test to save backup keys, and to type them
 
     def __init__(self, name="Testing Society"):
         self.name = name
         self.dir = tempfile.mkdtemp(prefix="chapterd-e2e-")
         self.nodes = {}
         self.hq = None
+        self.papers = []  # every key that opens a backup
 
     def using(self, programs):
         """Found the federation, and join its chapters, with the programs in that directory."""
@@ -372,12 +396,17 @@ class Federation:
         shutil.rmtree(self.dir, ignore_errors=True)
 
     def daemon(self, *args, check=True, stdin=None):
+        """Run chapterd.  If a restore needs a key and names none, type the papers."""
+        if (self.keeps_papers and args[:1] == ("restore",) and "--identity" not in args
+                and any(map(is_encrypted, args[1:]))):
+            args, stdin = (*args, "--identity", "-"), "\n".join(self.papers)
         run = subprocess.run([os.path.join(self.bin, "chapterd"), *args], input=stdin,
                              stdin=None if stdin is not None else subprocess.DEVNULL,
                              capture_output=True, text=True, timeout=90 * SLOW)
         if check and run.returncode != 0:
             raise Failed("chapterd %s: exit %d\n%s%s" % (" ".join(args), run.returncode,
                                                          run.stdout, run.stderr))
+        self.papers += re.findall(r"recovery1-\S+", run.stdout)
         return run.returncode, run.stdout, run.stderr
 
     def found(self):
@@ -450,6 +479,8 @@ class Federation:
             return not waiting
 
         wait_until(answered, seconds, "all daemons answer")
+        for node in nodes:
+            node.save_key()
 
     def all_have_roster(self, nodes, seconds=60):
         def had():

@@ -39,23 +39,25 @@ static enum exit_code ask(struct session *session, const char *command,
     return code;
 }
 
-COMMAND(backup, "backup", "", "[FILE | --due]",
+COMMAND(backup, "backup", "", "[FILE [--unencrypted] | --due]",
         "save data and keys to a file, for \"chapterd restore\"", COMMAND_NAMES, WORDS(0, 1),
         "FILE must not exist yet. The daemon writes the file and keeps working\n"
         "meanwhile. A backup contains every member and this node's secret keys. It is\n"
-        "encrypted once you have run chapterctl keys backup. Otherwise, keep it where no\n"
-        "one else can read it. To restore it, run chapterd restore FILE --dir DIR, and\n"
-        "add --identity KEYFILE if it is encrypted.\n"
+        "encrypted to the backup key, or else at HQ to the recovery key. A chapter must\n"
+        "first save its key with chapterctl keys backup. To restore the file, run\n"
+        "chapterd restore FILE --dir DIR --identity -, and type the key.\n"
         "\n"
         "Without FILE, the daemon chooses the directory and the name. Of those backups,\n"
         "it keeps the first of each of three days, and the newest three (24 at HQ).\n"
         "\n"
-        "  --due  do nothing if this day (at HQ, this hour) has its backup, or while the\n"
-        "         node is recovering. The package's timer runs this.\n"
+        "  --unencrypted  write FILE in clear text. Let no one else read it.\n"
+        "  --due          do nothing if this day (at HQ, this hour) has its backup, or\n"
+        "                 while the node is recovering. The package's timer runs this.\n"
         "\n"
         "Example:\n"
         "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n",
-        RULES({ "--due", "if_due", ARGUMENT_FLAG }));
+        RULES({ "--due", "if_due", ARGUMENT_FLAG },
+              { "--unencrypted", "unencrypted", ARGUMENT_FLAG }));
 
 static enum exit_code run_backup(struct session *session, struct arguments arguments)
 {
@@ -80,14 +82,14 @@ static enum exit_code run_backup(struct session *session, struct arguments argum
                    json_count(result, "bytes"));
         if (json_flag(result, "encrypted"))
             report_notice(
-                options, "The backup is encrypted. Keep a copy away from this machine. To "
-                         "restore it, run chapterd restore FILE --identity KEYFILE --dir DIR.");
+                options,
+                "The backup is encrypted. To restore it, run chapterd restore FILE --dir DIR "
+                "--identity -, and type the key.");
         else
             report_notice(
                 options,
                 "The backup contains this node's secret keys. Keep it where no one else "
-                "can read it. To restore it, run chapterd restore FILE --dir DIR. To encrypt "
-                "further backups, run chapterctl keys backup.");
+                "can read it. To restore it, run chapterd restore FILE --dir DIR.");
     }
     return code;
 }

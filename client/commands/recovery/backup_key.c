@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup_key.c - Implement `keys backup`, which creates the key that encrypts backups.
+/* backup_key.c - Implement `keys backup`, which prints the key that opens backups.
  *
- * The secret exists only in this process and in its output.  The daemon gets the public key
- * after that output has succeeded, so a node never has a key whose secret was not shown. */
+ * That is the key which waits at a chapter, or else a new one from this process.  The daemon is
+ * told only after the output has succeeded, so it never relies on a secret that was not
+ * shown. */
 #include <errno.h>
 #include <poll.h>
 #include <sodium.h>
@@ -19,6 +20,7 @@
 
 #define POLL_MS 10
 #define POLLS_MAX 200
+#define TRIES_MAX 3
 
 /* Check that the output has reached a terminal, a disk or the reader of a pipe.  A reader that
  * is merely slow passes, because it may be waiting for this process to end. */
@@ -62,10 +64,15 @@ static bool show(const struct options *options, const struct stat *output,
         return false;
     if (S_ISREG(output->st_mode) && (output->st_mode & S_IROTH) != 0)
         report_warning(options, "other users can read the file that receives the secret key");
-    if (options->form == OUTPUT_TEXT)
-        age_key_print(stdout, key);
-    else if (table_print_object(options, order, fields) != EXIT_OK)
+    if (options->form == OUTPUT_TEXT) {
+        char text[AGE_KEY_TEXT_SIZE];
+
+        age_key_format(key, text);
+        (void)fputs(text, stdout);
+        sodium_memzero(text, sizeof text);
+    } else if (table_print_object(options, order, fields) != EXIT_OK) {
         return false;
+    }
     return output_arrived(output);
 }
 
@@ -90,55 +97,80 @@ static enum exit_code check_no_key(struct session *session, json_t *args)
     return EXIT_FAILED;
 }
 
-COMMAND(keys_backup, "keys", "backup", "[--replace]", "create the key that encrypts backups",
+/* A terminal keeps nothing, so have the user show that she has copied the key. */
+static bool is_copied(const struct options *options, const struct age_key_pair *key)
+{
+    char typed[256];
+
+    if (isatty(STDOUT_FILENO) != 1)
+        return true;
+    (void)fputs("\nPrint this key or write it down. No backup can be restored without it.\n",
+                stdout);
+    for (int i = 0; i < TRIES_MAX; i++) {
+        (void)printf("%s the last eight characters of your copy: ",
+                     i == 0 ? "Then type" : "That does not match. Type");
+        if (fflush(stdout) != 0 || fgets(typed, sizeof typed, stdin) == NULL) {
+            (void)putchar('\n');
+            break;
+        }
+        if (age_key_ends_with(key, slice_of_text(typed)))
+            return true;
+    }
+    report_error(options, "run the command again, or send its output to a file",
+                 "the key was not confirmed, so nothing was changed");
+    return false;
+}
+
+COMMAND(keys_backup, "keys", "backup", "[--replace]", "print the key that opens backups",
         WORDS(0, 0),
-        "Prints a secret key once. Print it or write it down, because no further backup\n"
-        "can be restored without it. The node keeps only the public key, and encrypts\n"
-        "every backup to it in the age format. Earlier backups do not change.\n"
+        "Prints a chapter's secret backup key. Keep it on paper, because no backup can be\n"
+        "restored without it. The node then deletes the secret, and keeps only the public\n"
+        "key. On a terminal, you must first type the key's last eight characters.\n"
         "\n"
-        "  --replace  replace the present key, for example if its secret was lost or\n"
-        "             stolen. Earlier backups still need the old secret.\n",
+        "HQ does not need this command, because its recovery key opens its backups. There\n"
+        "it creates a separate key for the files of chapterctl backup.\n"
+        "\n"
+        "  --replace  create a new key, for example if the secret was lost or stolen.\n"
+        "             Earlier backups still need the old secret.\n",
         RULES({ "--replace", "confirm", ARGUMENT_FLAG }));
 
 static enum exit_code run_keys_backup(struct session *session, struct arguments arguments)
 {
     const struct options *options = session_options(session);
     const bool replaces = json_flag(arguments.args, "confirm");
+    CLEANUP(age_key_wipe) struct age_key_pair key = { 0 };
     json_auto_t *none = json_object();
-    json_auto_t *place = NULL;
+    json_auto_t *waiting = NULL;
     json_auto_t *result = NULL;
-    struct age_key_pair key;
     struct stat output;
     enum exit_code code;
 
     if (!output_exists(&output) || sodium_init() < 0)
         return report_not_shown(options);
-    if ((!replaces && (code = check_no_key(session, none)) != EXIT_OK) ||
-        (code = session_request(session, "backup.place", none, &place)) != EXIT_OK)
+    if (!replaces &&
+        ((code = check_no_key(session, none)) != EXIT_OK ||
+         (code = session_request(session, "keys.waiting", none, &waiting)) != EXIT_OK))
         return code;
-    age_key_make(&key);
-    const bool shown = show(options, &output, &key);
+    const bool waits = age_key_parse(slice_of_text(json_text(waiting, "secret")), &key);
 
-    json_set_text(arguments.args, "recipient", key.recipient);
-    sodium_memzero(&key, sizeof key);
-    if (!shown)
+    if (!waits)
+        age_key_make(&key);
+    if (!show(options, &output, &key))
         return report_not_shown(options);
-    if ((code = session_request(session, "keys.backup", arguments.args, &result)) != EXIT_OK) {
-        report_warning(options, "the daemon has not confirmed the new key. Keep its secret if "
+    if (!is_copied(options, &key))
+        return EXIT_FAILED;
+    json_set_text(arguments.args, waits ? "secret" : "recipient",
+                  waits ? key.identity : key.recipient);
+    if ((code = session_request(session, waits ? "keys.confirm" : "keys.backup", arguments.args,
+                                &result)) != EXIT_OK) {
+        report_warning(options, "the daemon has not confirmed the key. Keep its secret if "
                                 "chapterctl keys show lists its public key.");
         return code;
     }
-    report_notice(
-        options,
-        "Print this key or write it down now. It is not saved and cannot be shown "
-        "again. Every further backup is encrypted, and cannot be restored without it.");
+    report_notice(options, "Keep this key on paper, away from this machine. It cannot be shown "
+                           "again, and the backups cannot be restored without it.");
     if (replaces)
         report_notice(options, "Backups that were made with the old key still need the old "
                                "secret. Keep it for as long as you keep them.");
-    report_notice(
-        options,
-        "Next, run chapterctl backup. Then delete any backups that are not encrypted, "
-        "both your copies and the earlier files in %s.",
-        json_text(place, "directory"));
     return EXIT_OK;
 }

@@ -17,7 +17,6 @@
 #include "daemon/io/place.h"
 #include "daemon/sync/reach_probe.h"
 #include "daemon/trust/roster.h"
-#include "daemon/turn/backup.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/links.h"
@@ -199,13 +198,9 @@ static void look_room(struct diagnosis *diagnosis)
 static void look_backup(struct diagnosis *diagnosis)
 {
     char text[BACKUPS_TEXT_SIZE], remedy[BACKUPS_TEXT_SIZE];
-    struct store_txn *txn = turn_read(diagnosis->node);
-    char key[AGE_RECIPIENT_SIZE];
-    const bool plain = txn != NULL && backup_key_read(txn, key) == OK && key[0] == '\0';
 
     backups_describe(diagnosis->node, text, remedy);
-    tell(diagnosis, "backup", remedy, "%s%s", text,
-         plain ? " Backups are not encrypted until you run chapterctl keys backup." : "");
+    tell(diagnosis, "backup", remedy, "%s", text);
 }
 
 static void look_readers(struct diagnosis *diagnosis)

@@ -86,7 +86,32 @@ static enum status fail(struct request *request, struct backup_fault fault)
                          "no backup was made: %s", backup_fault_text(&fault, text));
 }
 
-/* The job encrypts to the key in its facts, so no later change can make a download plain. */
+/* The job encrypts to the key in its facts.  A file that leaves this node must not depend on a
+ * key that is only here. */
+static enum status choose_key(struct request *request, struct store_txn *txn,
+                              struct backup_facts *facts)
+{
+    const bool is_named = ARGUMENT(request, file)->given;
+    enum status status;
+
+    facts->key[0] = '\0';
+    if (ARGUMENT(request, unencrypted)->flag)
+        return OK;
+    if ((is_named || ARGUMENT(request, download)->flag) && backup_key_waits(request->node, txn))
+        return request_refuse(
+            request, REFUSAL("key-unsaved"), REFUSED,
+            is_named ? "chapterctl keys backup   (then try again, or add --unencrypted for a "
+                       "file in clear text)"
+                     : "chapterctl keys backup",
+            "no backup was made, because nobody has saved this chapter's backup key yet. The "
+            "file could not be opened after the loss of this machine.");
+    if ((status = backup_key_of_files(request->node, txn, facts->key)) == OK)
+        return OK;
+    return request_error(request, note_fault(request, backup_fault_of(status)),
+                         "chapterctl keys backup",
+                         "no backup was made, because the backup key cannot be stored or read");
+}
+
 static enum status prepare_download(struct request *request, struct backup_job *job)
 {
     struct node *node = request->node;
@@ -94,10 +119,6 @@ static enum status prepare_download(struct request *request, struct backup_job *
     if (ARGUMENT(request, file)->given || downloads_find(node, request->link) != NULL)
         return request_error(request, USAGE, "use a new connection, and give no file",
                              "a connection can have one download, which the daemon names");
-    if (job->facts.key[0] == '\0')
-        return request_refuse(
-            request, REFUSAL("no-backup-key"), REFUSED, "chapterctl keys backup",
-            "only an encrypted backup can be downloaded, and this node has no backup key");
     if (downloads_find_free(node) == NULL)
         return request_refuse(request, REFUSAL("downloads-running"), REFUSED,
                               "try again when one has finished",
@@ -145,6 +166,9 @@ static enum status admit(struct request *request)
         (ARGUMENT(request, download)->flag || ARGUMENT(request, file)->given))
         return request_error(request, USAGE, "omit either the file or --due",
                              "the daemon chooses the file of an automatic backup");
+    if (ARGUMENT(request, unencrypted)->flag && !ARGUMENT(request, file)->given)
+        return request_error(request, USAGE, "chapterctl backup FILE --unencrypted",
+                             "only a backup to a named file can be in clear text");
     /* An existing job belongs to another client, or to a request whose turn failed. */
     if (backup_runs(node))
         return request_refuse(request, REFUSAL("backup-running"), note_fault(request, busy),
@@ -167,6 +191,8 @@ static enum status begin(struct request *request)
         return note_fault(request, backup_fault_of(status));
     if ((status = last_backup_describe(node, txn, today_stamp_s(node), &facts)) != OK)
         return request_store_error(request, note_fault(request, backup_fault_of(status)));
+    if ((status = choose_key(request, txn, &facts)) != OK)
+        return status;
     if ((job = calloc(1, sizeof *job)) == NULL)
         return fail(request, backup_fault_of(NO_MEMORY));
     job->asker = request;
@@ -302,7 +328,6 @@ enum status control_backup_place(struct request *request, struct mp_writer *writ
 {
     const struct node *node = request->node;
     struct made_backup last = node->new_backup->made, listed;
-    char backup_key[AGE_RECIPIENT_SIZE];
     struct backup_series series;
     char key[META_NAME_SIZE] = "";
     struct store_txn *txn;
@@ -310,8 +335,6 @@ enum status control_backup_place(struct request *request, struct mp_writer *writ
 
     if ((status = request_read(request, &txn)) != OK)
         return status;
-    if ((status = backup_key_read(txn, backup_key)) != OK)
-        return request_store_error(request, status);
     while (node->new_backup->made.time_ms == 0 && files_next_backup(txn, key, &listed) == OK)
         if (listed.path[0] == '/') /* not a download */
             last = listed;
@@ -322,7 +345,7 @@ enum status control_backup_place(struct request *request, struct mp_writer *writ
         series.directory[0] = '\0';
     const size_t map = mp_map_begin(writer);
     value_write_key_text(writer, "directory", slice_of_text(series.directory));
-    mp_write_key_bool(writer, "encrypted", backup_key[0] != '\0');
+    mp_write_key_bool(writer, "encrypted", !backup_key_waits(node, txn));
     value_write_key_text(writer, "file", slice_of_text(last.path));
     mp_write_key_uint(writer, "kept", BACKUP_SERIES_KEPT);
     mp_map_end(writer, map);

@@ -1,16 +1,39 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup_key.c - Handle "keys.backup", which sets the public key for this node's backups.
+/* backup_key.c - Handle the commands that show, confirm and replace the backup key.
  *
- * The client creates the key pair, so the daemon never sees the secret.  The key is local and
- * unsigned, so a node that accepts no edits can still set it. */
+ * "keys.waiting" and "keys.confirm" hand over the key that a chapter has made.  For
+ * "keys.backup", the client creates the key pair, so the daemon never sees the secret.  The key
+ * is local and unsigned, so a node that accepts no edits can still set it. */
+#include "daemon/turn/backup_key.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
-#include "daemon/turn/backup.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+
+static enum status store_key(struct request *request, const char *name, struct slice recipient,
+                             struct mp_writer *writer)
+{
+    struct node *node = request->node;
+    struct store_txn *txn = turn_write(node);
+    enum status status;
+
+    if (txn == NULL)
+        return node->turn->error;
+    if ((status = turn_check(node, store_put_meta(txn, name, recipient))) != OK)
+        return status;
+    node->pending_work->backup_key_saved = true;
+    log_event(LOG_NOTICE, "event=backup_key_set key=%.*s uid=%lld", (int)recipient.size,
+              (const char *)recipient.data, (long long)request->uid);
+    const size_t map = mp_map_begin(writer);
+    value_write_key_text(writer, "backup_key", recipient);
+    mp_map_end(writer, map);
+    return OK;
+}
 
 enum status control_keys_backup(struct request *request, struct mp_writer *writer)
 {
@@ -35,14 +58,52 @@ enum status control_keys_backup(struct request *request, struct mp_writer *write
         !ARGUMENT(request, confirm)->flag)
         return request_error(request, EXISTS, "chapterctl keys backup --replace",
                              "this node already has a backup key, so nothing was changed");
-    if ((txn = turn_write(node)) == NULL)
-        return node->turn->error;
-    if ((status = turn_check(node, store_put_meta(txn, META_BACKUP_KEY, recipient))) != OK)
+    return store_key(request, META_BACKUP_KEY, recipient, writer);
+}
+
+/* Leave `out_key` as it is if no key waits. */
+static enum status load_waiting(struct request *request, struct age_key_pair *out_key)
+{
+    struct store_txn *txn;
+    enum status status = request_read(request, &txn);
+
+    if (status != OK || !backup_key_waits(request->node, txn) ||
+        (status = identity_waiting_backup_key(request->node->self->dir, out_key)) == OK)
         return status;
-    log_event(LOG_NOTICE, "event=backup_key_set key=%.*s uid=%lld", (int)recipient.size,
-              (const char *)recipient.data, (long long)request->uid);
+    return request_error(request, status,
+                         "check the free space and the permissions of the node's folder keys",
+                         "the backup key cannot be stored or read: %s", status_text(status));
+}
+
+enum status control_keys_waiting(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(age_key_wipe) struct age_key_pair key = { 0 };
+    const enum status status = load_waiting(request, &key);
+
+    if (status != OK)
+        return status;
     const size_t map = mp_map_begin(writer);
-    value_write_key_text(writer, "backup_key", recipient);
+    value_write_key_text(writer, "backup_key", slice_of_text(key.recipient));
+    value_write_key_text(writer, "secret", slice_of_text(key.identity));
     mp_map_end(writer, map);
     return OK;
+}
+
+enum status control_keys_confirm(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(age_key_wipe) struct age_key_pair key = { 0 };
+    const enum status status = load_waiting(request, &key);
+
+    if (status != OK)
+        return status;
+    if (key.identity[0] == '\0')
+        return request_refuse(request, REFUSAL("no-key-waits"), NOT_FOUND,
+                              "chapterctl keys show",
+                              "no backup key waits here. Someone else may have saved or "
+                              "replaced it.");
+    if (!age_key_ends_with(&key, ARGUMENT(request, secret)->text))
+        return request_refuse(request, REFUSAL("key-mistyped"), INVALID,
+                              "compare your copy with the key, and try again",
+                              "those are not the last eight characters of the backup key");
+    return store_key(request, META_SAVED_KEY, slice_of_text(key.recipient), writer);
 }

@@ -275,8 +275,8 @@ static bool point_to_backup_key(const struct hosted *chapter)
     json_auto_t *keys = ctl_ask(chapter, SUBPROCESS_WORDS("keys", "show"));
 
     if (!json_is_string(json_object_get(keys, "backup_key")))
-        command_print("Its backups are not encrypted yet. To create a key for the secretary to "
-                      "keep: chapterd host ctl %s keys backup",
+        command_print("The page asks the secretary to print the key that opens the backups. To "
+                      "print it here instead: chapterd host ctl %s keys backup",
                       chapter->name);
     return command_flush();
 }

@@ -4,7 +4,8 @@
  *   1. Stop the units, and rename the node's directory so that they cannot start again.
  *   2. Write a backup from the stopped store, and read it back.  A failure undoes step 1.
  *   3. Move the backup into the archive, a directory that only root can read.
- *   4. Delete the store, the keys and the nightly backups.  Archive all other files.
+ *   4. Delete the store, the keys and the nightly backups.  Archive all other files, and a
+ *      backup key that nobody has saved.
  *   5. Give the archive its final name.
  *
  * After an interruption, the same command continues.  The user stays, so that no other account
@@ -19,17 +20,19 @@
 #include "daemon/program/pending.h"
 #include "daemon/program/service.h"
 #include "daemon/program/subprocess.h"
-#include "daemon/turn/backup.h"
+#include "daemon/turn/backup_key.h"
 #include "daemon/turn/config.h"
 
 #include <fcntl.h>
 #include <glob.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #define BACKUP_NAME "final.backup" /* in the archive */
+#define KEY_NAME "backup-key.txt"  /* among the archive's files, if nobody has saved the key */
 /* see backup_series.h */
 #define NIGHTLY_FILES "auto-*-{[0-9]*-[0-9][0-9]{,T??????}.backup,new,new.*part}"
 
@@ -72,6 +75,16 @@ static bool systemctl(const char *verb, const struct hosted *chapter)
 
 /* --- the final backup --------------------------------------------------------------------- */
 
+/* Find the key for a chapter that has none in its store. */
+static enum status find_waiting_key(const char *dir, char out[AGE_RECIPIENT_SIZE])
+{
+    CLEANUP(age_key_wipe) struct age_key_pair key = { 0 };
+    const enum status status = identity_waiting_backup_key(dir, &key);
+
+    memcpy(out, key.recipient, AGE_RECIPIENT_SIZE);
+    return status;
+}
+
 static enum status write_draft(const struct removal *removal)
 {
     CLEANUP(directory_unlock) int lock = -1;
@@ -88,6 +101,8 @@ static enum status write_draft(const struct removal *removal)
         (status = store_open(dir, STORE_SIZE_DEFAULT, &store)) != OK ||
         (status = store_begin_read(store, &txn)) != OK ||
         (status = backup_key_read(&txn, header.key)) != OK)
+        return status;
+    if (header.key[0] == '\0' && (status = find_waiting_key(dir, header.key)) != OK)
         return status;
     store_abort(&txn);
     (void)snprintf(header.code, sizeof header.code, "%s", membership.code);
@@ -166,6 +181,18 @@ static bool stop_and_back_up(struct removal *removal)
 
 /* --- deleting the node -------------------------------------------------------------------- */
 
+/* Move a waiting key out of the folder that is deleted.  This runs as the chapter's user. */
+static int keep_waiting_key(void *context)
+{
+    const char *dir = ((const struct removal *)context)->chapter.leaving;
+    char from[PATH_MAX], to[PATH_MAX];
+
+    return file_path(from, dir, IDENTITY_BACKUP_KEY_FILE) == OK &&
+                   file_path(to, dir, KEY_NAME) == OK && move(from, to)
+               ? COMMAND_OK
+               : COMMAND_FAILED;
+}
+
 /* Copy the files that are left in `dir`, such as settings, to the archive. */
 static bool archive_rest(const struct removal *removal, const char *dir, const char *name)
 {
@@ -204,20 +231,28 @@ static bool publish(const struct removal *removal)
         command_print("Its settings and other files are in %s/files.", path);
     if (hosted_has(path, "backups"))
         command_print("The backups that were made by hand are in %s/backups.", path);
-    command_print("On the chapter's new machine, run: chapterd restore " BACKUP_NAME);
-    command_print(
-        "If the chapter has a backup key, the file is encrypted. Then add --identity KEYFILE.");
+    command_print("On the chapter's new machine, run: chapterd restore " BACKUP_NAME
+                  " --identity -");
+    if (hosted_has(path, "files/" KEY_NAME))
+        command_print(
+            "Nobody has saved the key for that, so give the secretary %s/files/" KEY_NAME ".",
+            path);
+    else
+        command_print("It asks for the backup key, which the secretary has on paper.");
     command_print("When the chapter works there, delete the host's copy: rm -r %s", path);
     return command_flush();
 }
 
 /* Do steps 4 and 5. */
-static bool delete_node(const struct removal *removal)
+static bool delete_node(struct removal *removal)
 {
     const struct hosted *chapter = &removal->chapter;
 
     (void)unlink(chapter->receipt);
     if (take_over(removal->backup) && systemctl("disable", chapter) &&
+        (!hosted_has(chapter->leaving, IDENTITY_BACKUP_KEY_FILE) ||
+         service_work_as(chapter->user, chapter->leaving, keep_waiting_key, removal) ==
+             COMMAND_OK) &&
         delete_matches(chapter->leaving, "{keys,db,lock,running," STORE_MARKER_NAME
                                          "," CONTROL_SOCKET_NAME "}") &&
         delete_matches(chapter->backups, NIGHTLY_FILES) &&
