@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "client/base/sudo.h"
 #include "client/output/report.h"
 
 FILE *new_file_open(const struct options *options, const char *path, mode_t mode)
@@ -14,6 +15,10 @@ FILE *new_file_open(const struct options *options, const char *path, mode_t mode
     const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
     FILE *file = fd >= 0 ? fdopen(fd, "w") : NULL;
 
+    if (file != NULL && !sudo_give_file(fd))
+        report_warning(options,
+                       "%s belongs to root, because its owner could not be changed (%s)", path,
+                       strerror(errno));
     if (file != NULL)
         return file;
     if (errno == EEXIST)

@@ -11,8 +11,8 @@
 
 #include "client/base/options.h"
 
-/* Create a file and open it for writing.  If it exists or cannot be created, report an error
- * and return NULL. */
+/* Create a file and open it for writing.  Under sudo, it belongs to the user who ran sudo.  If
+ * it exists or cannot be created, report an error and return NULL. */
 FILE *new_file_open(const struct options *options, const char *path, mode_t mode);
 
 #endif

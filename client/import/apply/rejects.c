@@ -15,6 +15,7 @@
 #include <unistd.h>
 #include <unistr.h>
 
+#include "client/base/sudo.h"
 #include "client/csv/reader.h"
 #include "client/csv/write.h"
 #include "client/import/text.h"
@@ -155,25 +156,10 @@ static char *free_name_in(struct import *import, const char *dir)
     return name;
 }
 
-static bool read_id(const char *variable, unsigned long *out_id)
-{
-    const char *text = getenv(variable);
-    char *end = NULL;
-
-    if (text == NULL || text[0] < '0' || text[0] > '9')
-        return false;
-    *out_id = strtoul(text, &end, 10);
-    return *end == '\0' && *out_id < UINT32_MAX;
-}
-
 /* Only its owner can read the file, and the user who ran sudo has to edit it. */
 static void give_to_sudo_user(struct import *import)
 {
-    unsigned long user;
-    unsigned long group;
-
-    if (geteuid() == 0 && read_id("SUDO_UID", &user) && read_id("SUDO_GID", &group) &&
-        fchown(fileno(import->rejects.output.stream), (uid_t)user, (gid_t)group) != 0)
+    if (!sudo_give_file(fileno(import->rejects.output.stream)))
         notices_add(&import->notices, 0, NULL, "rejects-owner",
                     "%s belongs to root, because its owner could not be changed (%s)",
                     import->rejects.path, strerror(errno));
