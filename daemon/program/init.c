@@ -166,10 +166,7 @@ static int found_in_service(struct init_options *options)
         (code = service_start(options->dir)) != COMMAND_OK)
         return code;
     command_print("HQ is running as a system service and will start at boot. Next:");
-    command_print("  chapterctl backup /var/backups/chapterd/first   back up HQ's keys, which "
-                  "exist nowhere else");
-    command_print("  chapterctl invite fr                            create a token for a "
-                  "chapter, such as fr");
+    command_print("  chapterctl invite fr   create a token for a chapter, such as fr");
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }
 
