@@ -46,6 +46,8 @@
     X("invite.approve", "invitation", true)                                                    \
     X("invite.list", "", false)                                                                \
     X("invite.revoke", "invitation", true)                                                     \
+    X("keys.confirm", "secret", true)                                                          \
+    X("keys.waiting", "", true) /* changes nothing, but a read-only visitor must not see it */ \
     X("log", "after", false)                                                                   \
     X("members.apply", "ops undoable bulk", true)                                              \
     X("members.dupes_keep", "chapter id", true)                                                \

@@ -133,7 +133,7 @@ hq: chapters rules
 hq: classes
 fr: backup fr/saved.backup
 fr: surplus list
-fr: keys backup
+fr: keys backup --replace
 fr: keys show
 fr: keys rotate exit 4
 fr: hq {address}

@@ -48,7 +48,8 @@ def prepare(tree):
         shutil.copy(os.path.join(ROOT, path), os.path.join(tree, path))
     compile_library_users(tree, build)
     with open(UPGRADE_STEPS) as steps, open(os.path.join(tree, HELPERS), "a") as helpers:
-        helpers.write(steps.read() + "\n\ntake_upgrade_steps(Node, Failed)\n")
+        helpers.write(steps.read() + "\n\ntake_upgrade_steps(Node, Failed)\n"
+                      "keep_papers(Node, Federation)\n")
 
 
 def compile_library_users(tree, build):

@@ -29,6 +29,7 @@ def suggested(screen, words):
 
 def test_pasted_advice_acts_on_its_node():
     with Federation() as f, console_beside(f) as console:
+        f.keeps_papers = False
         fr = f.join("fr")
         # The quotes and the length make the command span several lines.
         os.symlink("fr", os.path.join(f.dir, "the secretary's folder, with a rather long name."))
@@ -42,10 +43,11 @@ def test_pasted_advice_acts_on_its_node():
         console.paste(advice)
         check([len(node.json("export")) for node in (f.hq, fr)] == [2, 0], screen)
 
-        # This advice is in the middle of a text from the daemon.
-        console.paste(suggested(console.paste("chapterctl --dir fr doctor || true"), "keys backup"))
+        # This advice comes from the daemon.
+        console.paste(suggested(console.paste("chapterctl --dir fr status || true"), "keys backup")
+                      + " >key.txt")
         keys = [bool(node.json("keys", "show")["backup_key"]) for node in (f.hq, fr)]
-        check(keys == [False, True], "the key was made at the wrong node")
+        check(keys == [False, True], "the key was saved at the wrong node")
 
 
 def test_advice_for_another_node_is_unchanged():

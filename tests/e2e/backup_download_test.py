@@ -33,7 +33,7 @@ def test_who_may_download():
     with Federation() as f, page_of(f.hq) as page:
         hq = f.hq
         hq.add(name="Quirin Vogel")
-        recipient = f.join("fr").json("keys", "backup")["backup_key"]
+        recipient = f.join("fr").json("keys", "show")["backup_key"]
         api = Api(page, new_token(hq, "crm", "write"))
 
         def cannot_set_the_key():
@@ -48,12 +48,12 @@ def test_who_may_download():
         check(page.ask("backup.download")[0] == 401, "a stranger")
         enter_as(hq, page, "Thief")
         cannot_set_the_key()
-        check(page.ask("backup.download")[1]["cause"] == "no-backup-key", "without a key")
-        check(page.ask("backup")[0] == 200, "a plain backup")
+        check(b"Quirin" not in download(page)[1], "a member in the clear")
+        check(page.ask("backup")[0] == 200, "a local backup")
+        check(page.ask("backup", unencrypted=True)[0] == 400, "a backup in clear text")
         check(page.ask("backup.read", offset=0, limit=100)[0] == 404, "the page reads a backup")
         hq.ctl("keys", "backup")
         cannot_set_the_key()
-        check(b"Quirin" not in download(page)[1], "a member in the clear")
         enter_as(hq, page, "Reader", "--read-only")
         check(page.ask("backup.download")[0] == 403, "a reader")
 
@@ -130,7 +130,6 @@ def test_a_move_needs_only_the_file_and_the_paper():
         host.ctl("source", "set", server.link)
         runs(host, added=20)
         token = new_token(host, "crm", "write")
-        paper = "\n".join(host.ctl("keys", "backup")[1].splitlines()[-4:]).replace("#", "")
         with page_of(host, "--origin", "https://fr.host.example") as page:
             enter_as(host, page, "Marie")
             link = page.address
@@ -140,7 +139,7 @@ def test_a_move_needs_only_the_file_and_the_paper():
         tiers = host.json("tiers", "list")
 
         moved = f.nodes["moved"] = Node(f, "moved")
-        f.daemon("restore", file.name, "--dir", moved.dir, "--identity", "-", stdin=paper)
+        f.daemon("restore", file.name, "--dir", moved.dir, "--identity", "-", stdin=host.paper)
         moved.start()
         wait_until(lambda: moved.status()["node"]["state"] == "quarantined", MENDED, "it waits")
         check("+33" in moved.ctl("export")[1], "an export while the host's node is running")

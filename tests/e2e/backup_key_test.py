@@ -1,18 +1,19 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Encrypted backups: creating the key, restoring with it, and exchanging files with `age`."""
+"""Encrypted backups: saving the key, restoring with it, and exchanging files with `age`."""
 
 import contextlib
-import json
 import os
 import pty
 import re
 import shlex
+import shutil
 import subprocess
 import time
 from pathlib import Path
 
 from control import Refused
-from federation import BIN, SLOW, Federation, Node, check, free_port_pair, main
+from dated import Dated
+from federation import BIN, MENDED, SLOW, Federation, check, main
 
 CHAPTERD, CHAPTERCTL = os.path.join(BIN, "chapterd"), os.path.join(BIN, "chapterctl")
 AGE = b"age-encryption.org/v1\n"
@@ -23,13 +24,21 @@ def run(*words, data=b""):
     return subprocess.run(words, input=data, capture_output=True, check=True, timeout=60).stdout
 
 
+class Unattended(Federation):
+    keeps_papers = False
+
+
+class UnattendedDated(Dated):
+    keeps_papers = False
+
+
 def key_of(node):
     return node.json("keys", "show")["backup_key"]
 
 
-def back_up(node, name):
+def back_up(node, name, *options):
     path = Path(node.federation.dir, name)
-    done = node.json("backup", str(path))
+    done = node.json("backup", str(path), *options)
     content = path.read_bytes()
     check(done["bytes"] == len(content) and done["encrypted"] == content.startswith(AGE), done)
     return content
@@ -52,44 +61,127 @@ def restore(f, backup, key, expected=None):
     return error
 
 
-def test_the_file_and_the_paper_are_enough():
-    with Federation() as f:
+def at_terminal(typed, *words):
+    """Return the exit code and the screen."""
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, typed.encode())
+    code = subprocess.run(words, stdin=terminal, stdout=terminal, stderr=terminal,
+                          timeout=60 * SLOW).returncode
+    os.close(terminal)
+    shown = b""
+    with open(keyboard, "rb", 0) as screen, contextlib.suppress(OSError):
+        while piece := screen.read(4096):
+            shown += piece
+    return code, shown.decode()
+
+
+def waiting(node):
+    """Return the secret that waits, or None.  The alarm and the file must agree with it."""
+    secret = node.ask("keys.waiting")["secret"]
+    alarmed = any(x["code"] == "backup-key-unsaved" for x in node.status()["alarms"])
+    file = Path(node.dir, "keys/backup")
+    check(bool(secret) == alarmed == file.exists() and (not secret or secret in file.read_text()),
+          "%s: secret %s, alarm %s" % (node.code, bool(secret), alarmed))
+    return secret
+
+
+def test_a_chapter_makes_its_key():
+    with Unattended() as f:
         fr = f.join("fr", listen=False)
-        check(fr.add(name="Ann Canary", city="Lyon")["ok"], "a member")
+        ann = fr.add(name="Ann Canary", city="Lyon")["id"]
+        secret = waiting(fr)
+        check(secret and not waiting(f.hq) and key_of(fr) is None, "only a chapter's key waits")
+        code, _, error = fr.ctl("backup", f.dir + "/refused", check=False)
+        check(code == 1 and "keys backup" in error and not os.path.exists(f.dir + "/refused"), error)
+        check(fr.ctl("backup", "--unencrypted", check=False)[0] == 2, "clear text in the series")
+        check(b"Canary" in back_up(fr, "plain", "--unencrypted"), "no clear text on request")
+        nightly = Path(fr.json("backup", "--due")["file"]).read_bytes()
+        restore(f, nightly, None, "keys/backup")
+        restore(f, nightly, f.recovery_key, "only the backups of its own HQ")
+        restore(f, nightly, Path(fr.dir, "keys/backup").read_bytes())
 
-        def finding():
-            findings = json.loads(fr.ctl("--json", "doctor", check=False)[1])
-            return next(x for x in findings if x["check"] == "backup")
-
-        check(finding()["ok"] and "keys backup" in finding()["text"], finding())
-        check(key_of(fr) is None and b"Canary" in back_up(fr, "plain"), "plain without a key")
-        _, sheet, said = fr.ctl("keys", "backup")
-        check("not encrypted" in said and os.path.join(fr.dir, "backups") in said, said)
-        public = key_of(fr)
-        check(run("age-keygen", "-y", data=sheet.encode()).decode().strip() == public, sheet)
-        check("keys backup" not in finding()["text"], finding())
         fr.kill()
-        fr.start()
-        nightly = Path(fr.json("backup")["file"])
-        check(nightly.read_bytes().startswith(AGE), "a backup without a name is encrypted")
-        secret = re.search("AGE-SECRET-KEY-1(\\w+)", sheet)[1].encode()
-        for path in [Path(fr.log), *Path(fr.dir).rglob("*")]:
-            check(not path.is_file() or secret not in path.read_bytes(), "secret in %s" % path)
+        signed = fr.start().feeds()["fr"]
+        command = (CHAPTERCTL, "-s", fr.socket, "keys", "backup")
+        for typed in "\x04", "\n%s\n%s\n" % (secret[-7:], secret[-9:-1]):
+            code, shown = at_terminal(typed, *command)
+            check(code == 1 and secret in shown and waiting(fr) == secret, shown)
+        kept = Path(fr.dir, "keys/backup").read_bytes()
+        code, shown = at_terminal("wrong\n%s %s\n" % (secret[-8:-2].lower(), secret[-2:]), *command)
+        check(code == 0 and not waiting(fr), shown)
+        public = key_of(fr)
+        check(run("age-keygen", "-y", data=kept).decode().strip() == public, shown)
         check(b"Canary" not in back_up(fr, "sealed"), "the backup can be read")
+        check(fr.feeds()["fr"] == signed, "saving the key has signed something")
+
+        fr.kill()
+        Path(fr.dir, "keys/backup").write_bytes(kept)  # as after a crash before its deletion
+        check(not waiting(fr.start()) and key_of(fr) == public, "the key waits again")
+        for code in f.nodes:
+            check(not f.files_contain(code, secret[16:]), "%s has the secret" % code)
 
         fr.stop()
         os.rename(fr.dir, fr.dir + ".lost")
-        paper = sheet.split("by hand:")[1].replace("#", "").lower()
-        keyboard, terminal = pty.openpty()
-        os.write(keyboard, paper.lstrip().encode() + b"\n")
-        subprocess.run([CHAPTERD, "restore", os.path.join(f.dir, "sealed"),
-                        "--dir", fr.dir, "--identity", "-"],
-                       stdin=terminal, capture_output=True, check=True, timeout=30 * SLOW)
-        os.close(keyboard)
-        os.close(terminal)
-        fr.start()
-        check("Lyon" in fr.ctl("export")[1], "the local data is back")
-        check(key_of(fr) == public and back_up(fr, "later").startswith(AGE), "the key was lost")
+        paper = shown.split("by hand:")[1].split("Print")[0].replace("#", "").replace("\r", "").lower()
+        code, shown = at_terminal(paper.strip() + "\n\n", CHAPTERD, "restore", f.dir + "/sealed",
+                                  "--dir", fr.dir, "--identity", "-")
+        check(code == 0 and "Lyon" in fr.start().ctl("members", "show", ann)[1], shown)
+        check(key_of(fr) == public and not waiting(fr), "the key was lost")
+
+
+def test_no_key_that_nobody_has():
+    """The chapter's feed names a key whose paper is lost."""
+    with UnattendedDated() as f:
+        fr = f.join("fr", listen=False)
+        back_up(fr, "early", "--unencrypted")
+        seen = {waiting(fr)}
+        lost = fr.json("keys", "backup", "--replace")
+        check(not waiting(fr) and lost["secret"] not in seen, "the waiting key was not replaced")
+
+        def recovers():
+            f.hurry_until(lambda: fr.status()["node"]["state"] == "ok" and fr.feeds()["fr"][0] > epoch,
+                          4 * MENDED, "fr has recovered")
+
+        def lose_the_disk():
+            f.hq_has_all()
+            epoch = fr.feeds()["fr"][0]
+            fr.stop()
+            shutil.rmtree(fr.dir)
+            return epoch
+
+        epoch = lose_the_disk()
+        f.daemon("restore", f.dir + "/early", "--dir", fr.dir)
+        secret = waiting(fr.start())
+        recovers()
+        check(secret not in seen and waiting(fr) == secret, "a restore without a key took the old one")
+        os.unlink(fr.dir + "/keys/backup")
+        check(waiting(fr) not in (None, secret), "a deleted secret is still in use")
+
+        for _ in range(5):  # each change is dated later, so the last is ahead of the clock
+            fr.ctl("keys", "backup", "--replace")
+        epoch = lose_the_disk()
+        fr = f.join("fr", listen=False, start=False, token=f.hq.json("chapters", "rekey", "fr")["token"])
+        f.hq.stop()
+        saved = fr.start().json("keys", "backup")
+        f.hq.start()
+        recovers()
+        check(key_of(fr) == saved["backup_key"], "a rebuilt chapter took the old key")
+        restore(f, back_up(fr, "rebuilt"), saved["secret"])
+
+
+def test_the_recovery_key_opens_hqs_backups():
+    with Unattended() as f:
+        key, sealed = f.recovery_key, back_up(f.hq, "sealed")
+        groups = key.split("-")[1:]
+        for spelling in (key, "Our key of 2027:\r\n  %s\r\nAsk Ida." % key, key.encode("utf-16"),
+                         " ".join(groups[:7]) + "\n" + " ".join(groups[7:]).lower(),
+                         key.replace("0", "O").replace("-", "\u2013").encode("utf-8-sig")):
+            restore(f, sealed, spelling)
+        restore(f, sealed, None, "recovery key")
+        restore(f, sealed, key[:-1], "wrong or missing")
+        error = f.daemon("restore", f.dir + "/sealed", "--identity", key, "--dir", f.dir + "/none",
+                         check=False)[2]
+        check("not the key itself" in error and key not in error, error)
 
 
 def test_no_key_without_its_secret():
@@ -123,7 +215,7 @@ def test_no_key_without_its_secret():
 
 
 def test_files_and_keys():
-    with Federation() as f:
+    with Unattended() as f:
         hq = f.hq
         hq.apply([{"op": "put", "fields": {"name": "Member %d" % n, "notes": "n" * 300}}
                   for n in range(400)])
@@ -211,31 +303,7 @@ def test_encryption_needs_constant_memory():
                   (before, writing, reading, limit))
 
 
-def at_terminal(typed, *words):
-    keyboard, terminal = pty.openpty()
-    os.write(keyboard, typed)
-    subprocess.run(["setsid", "-cw", CHAPTERD, *words], stdin=terminal, stdout=terminal, check=True,
-                   timeout=60)
-    os.close(terminal)
-    shown = b""
-    with open(keyboard, "rb", 0) as screen, contextlib.suppress(OSError):
-        while piece := screen.read(4096):
-            shown += piece
-    return shown.decode()
-
-
-def test_a_node_in_a_directory_asks_no_question():
-    """service_test.py has the question that the system service asks."""
-    with Federation() as f:
-        for code in ("fr", "new"):
-            node = f.nodes[code] = Node(f, code, free_port_pair())
-            words = ["init", "--hq"] if code == "new" else ["join", f.invite(code)]
-            shown = at_terminal(b"y\ny\n", *words, "--dir", node.dir, *f.place(node))
-            check(key_of(node.start()) is None and "[Y/n]" not in shown, shown)
-            check("chapterctl -s %s keys backup" % node.socket in shown, shown)
-
-
 if __name__ == "__main__":
-    main(test_the_file_and_the_paper_are_enough, test_no_key_without_its_secret,
-         test_files_and_keys, test_encryption_needs_constant_memory,
-         test_a_node_in_a_directory_asks_no_question)
+    main(test_a_chapter_makes_its_key, test_no_key_that_nobody_has,
+         test_the_recovery_key_opens_hqs_backups, test_no_key_without_its_secret,
+         test_files_and_keys, test_encryption_needs_constant_memory)

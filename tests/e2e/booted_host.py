@@ -406,7 +406,8 @@ def move_out():
         try:
             wait_for_edits()
             backup = re.search(r"/\S+\.backup", run("chapterd", "host", "remove", "fr"))[0]
-            run("chapterd", "restore", backup, "--dir", "/srv/fr")
+            run("chapterd", "restore", backup, "--dir", "/srv/fr",
+                "--identity", backup.replace("final.backup", "files/backup-key.txt"))
             run("systemd-run", "-u", "moved", "-p", "Type=notify",
                 "chapterd", "run", "--dir", "/srv/fr")
             run("systemd-run", "-u", "moved-web", "chapterctl", "-s", "/srv/fr/control.sock",
@@ -438,7 +439,7 @@ def move_out():
 def move_in():
     """the chapter moves back with a backup, and nothing has forked"""
     members = moved_ctl("export")
-    moved_ctl("backup", "/srv/move.backup")
+    moved_ctl("backup", "/srv/move.backup", "--unencrypted")
     run("systemctl", "stop", "moved", "moved-web")
     added = attempt("chapterd", "host", "add", "--backup", "/srv/move.backup")
     assert added.returncode == 0 and "scheduled import" in added.stderr, added

@@ -98,13 +98,15 @@ def answer_to(shown):
         return paper["password"]
     if re.match("Type the recovery key.*:$", last):
         return paper["recovery"]
-    if re.match("Type the secret backup key.*:$", last):
+    if last.endswith("characters of your copy:"):
+        return re.findall(r"AGE-SECRET-KEY-1\S+", shown)[-1][-8:]
+    if re.match("Type the key from the paper.*:$", last):
         return paper[["hq", *re.findall(r"^Chapter (\S+)", shown, re.M)][-1]] + "\n"
     return None
 
 
 def write_down(commands, output):
     if "chapterd init" in commands:
-        paper["recovery"] = re.search(r"recovery1-\S+", output)[0]
-    if creates := re.search(r"init --(hq)|ctl (\S+) keys backup", commands):
-        paper[creates[1] or creates[2]] = re.search(r"AGE-SECRET-KEY-1\S+", output)[0]
+        paper["recovery"] = paper["hq"] = re.search(r"recovery1-\S+", output)[0]
+    if creates := re.search(r"ctl (\S+) keys backup", commands):
+        paper[creates[1]] = re.search(r"AGE-SECRET-KEY-1\S+", output)[0]

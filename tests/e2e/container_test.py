@@ -288,11 +288,10 @@ def test_move_in_and_back_up():
     with new_chapter() as (f, c):
         old = f.join("fr", listen=False)
         old.add(name="Early", country="FR", city="Lyon")
-        key = old.ctl("keys", "backup")[1]
         c.give("my chapter.backup", Path(old.json("backup")["file"]).read_bytes())
         old.stop()
         c.refuses("needs its secret key in backup-key.txt")
-        c.give("backup-key.txt.txt", key.encode("utf-16"))
+        c.give("backup-key.txt.txt", old.paper.encode("utf-16"))
         c.start().ready()
         c.add("Late")
         c.stop()

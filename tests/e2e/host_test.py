@@ -123,7 +123,8 @@ def test_bad_input_changes_nothing():
         host.refuses("--secretary", "add", token, "--secretary", "a\nb", code=2)
         host.refuses("host list?", "lst", code=2)
         host.refuses("not a chapterd backup", "add", "--backup", f.hq.log)
-        host.refuses("backup of HQ", "add", "--backup", f.hq.json("backup")["file"])
+        host.refuses("backup of HQ", "add", "--backup", f.hq.json("backup")["file"],
+                     "--identity", key_file(f, f.recovery_key))
         os.remove(host.path("etc/chapterd/host.env"))
         host.refuses("host setup", "add", token, "--name", "fr")
         check(host.states() == {} and "chapterd-host" not in host.read("etc/passwd"), "changed")
@@ -181,14 +182,20 @@ def test_advice_names_the_chapter():
         check(f"chapterctl -s {NODES}/fr/control.sock import undo 1" in said, said)
 
 
+def key_file(f, key):
+    path = Path(f.dir, "key.txt")
+    path.touch(0o600)  # so the chapter's user cannot read it
+    path.write_text(key)
+    return str(path)
+
+
 def test_move_out_loses_nothing():
-    """HQ is offline, so the final backup has the only copy of the last edits."""
+    """HQ is offline, so the final backup has the only copy of the last edits.  Nobody has saved
+    the backup key."""
     with Federation() as f, Host() as host:
         check("host ctl fr keys backup" in host.host("add", f.invite("fr")), "no advice")
-        key = Path(f.dir, "key.txt")
-        key.write_text(host.host("ctl", "fr", "keys", "backup"))
         host.file(NODES + "/fr/chapterd.conf").write_text("history_days = 30\n")
-        host.host("ctl", "fr", "backup", BACKUPS + "/fr/auto-election")
+        host.host("ctl", "fr", "backup", BACKUPS + "/fr/auto-election", "--unencrypted")
         f.hq.stop()
         member = json.loads(host.host("ctl", "fr", "--json", "members", "add", "name=Zoé Durand",
                                       "city=Lyon"))["id"]
@@ -206,13 +213,15 @@ def test_move_out_loses_nothing():
         archive, = host.file(BACKUPS).iterdir()
         kept = sorted(str(path.relative_to(archive))
                       for path in archive.rglob("*") if path.is_file())
-        check(kept == ["backups/auto-election", "files/chapterd.conf", "final.backup"], kept)
+        check(kept == ["backups/auto-election", "files/backup-key.txt", "files/chapterd.conf",
+                       "final.backup"], kept)
         check(archive.stat().st_mode & 0o77 == 0 and archive.stat().st_uid == 0, "others can read")
 
         fr = f.nodes["fr"] = Node(f, "fr")
         final = archive / "final.backup"
         check(b"Metz" not in final.read_bytes(), "the final backup is not encrypted")
-        f.daemon("restore", str(final), "--dir", fr.dir, "--identity", str(key))
+        f.daemon("restore", str(final), "--dir", fr.dir, "--identity",
+                 str(archive / "files/backup-key.txt"))
         f.hq.start()
         fr.start()
         wait_until(lambda: "Durand" in f.hq.ctl("members", "list")[1]
@@ -227,18 +236,16 @@ def test_move_in_and_restore():
         fr = f.join("fr")
         fr.add(name="Zoé Durand", city="Lyon")
         backup = os.path.join(f.dir, "plain.backup")
-        fr.ctl("backup", backup)
-        key = Path(f.dir, "key.txt")
-        key.touch(0o600)  # so the chapter's user cannot read it
-        key.write_text(fr.ctl("keys", "backup")[1])
+        fr.ctl("backup", backup, "--unencrypted")
+        key = key_file(f, fr.paper)
         sealed = fr.json("backup")["file"]
         fr.stop()
         host.refuses("no key was given", "add", "--backup", sealed)
-        said = host.host("add", "--backup", sealed, "--identity", str(key))
+        said = host.host("add", "--backup", sealed, "--identity", key)
         check("token=" in said and "keys backup" not in said, said)
         check("listen=dial-only" in host.read("log"), "the node listens on its former port")
         host.host("ctl", "fr", "members", "add", "name=Karim Benali", "city=Paris")
-        said = host.host("add", "--backup", sealed, "--identity", str(key))
+        said = host.host("add", "--backup", sealed, "--identity", key)
         check("already added" in said, "not recognized")
         check(re.search("Lyon.*Paris", host.host("ctl", "fr", "export"), re.S), "members are lost")
 
@@ -274,7 +281,7 @@ def test_hq_is_lost_too():
             shutil.rmtree(node.dir)
         f.daemon("restore", backups[f.hq], "--dir", f.hq.dir)
         f.hq.start()
-        said = host.host("add", "--backup", backups[fr])
+        said = host.host("add", "--backup", backups[fr], "--identity", key_file(f, fr.paper))
         check("chapterd recover" in said and host.states() == {"fr": "recovering"}, said)
         f.hq.stop()
         f.daemon("recover", "--dir", f.hq.dir, stdin=f.recovery_key)

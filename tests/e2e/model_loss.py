@@ -48,7 +48,7 @@ class Loss:
         self.node.ctl("web", "revoke", "Former treasurer")
         self.node.ctl("tiers", "set", "city=hq")
         self.node.ctl("retention", "set", "50")
-        self.node.ask("keys.backup", recipient=BACKUP_KEY)
+        self.node.ask("keys.backup", recipient=BACKUP_KEY, confirm=True)
 
     def strike(self):
         f = self.w.f

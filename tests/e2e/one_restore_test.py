@@ -38,7 +38,7 @@ def test_settings_and_revocations():
         fr.ctl("tiers", "set", "email=chapter", "expires=chapter")
         fr.ctl("members", "edit", paid, "expires=2032-06-21")
         fr.ctl("retention", "set", "1")
-        fr.ctl("keys", "backup")
+        fr.ctl("keys", "backup", "--replace")
         fr.ctl("source", "set", write_list(f, ("Ida Graf", "2033-01-31")))
         before = settings(fr)
         f.hurry_to(f.now() + 3)  # the withdrawal of the fields ends with a step of the horizon

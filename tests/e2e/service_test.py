@@ -5,7 +5,6 @@ and /run; its `systemctl` is this test's, and starts the real daemon as the unit
 
 import json
 import os
-import pty
 import shutil
 import subprocess
 import tempfile
@@ -112,13 +111,13 @@ class Machine:
         with open(self.path(name)) as file:
             return file.read()
 
-    def start(self, program, *args, terminal=subprocess.PIPE):
+    def start(self, program, *args):
         environment = dict(os.environ, PATH=self.path("bin") + ":" + os.environ["PATH"],
                            HOME=self.dir)
         for name in ("CHAPTERD_SOCKET", "XDG_STATE_HOME"):
             environment.pop(name, None)
         return subprocess.Popen(["nsenter", "-t", self.pid, "-m", "-p", "-r", "-w", program, *args],
-                                stdin=terminal, stdout=terminal,
+                                stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                 stderr=subprocess.PIPE, text=True, env=environment)
 
     def run(self, program, *args, stdin="", code=0):
@@ -131,21 +130,6 @@ class Machine:
             raise Failed("%s %s: exit %d\n%s%s" % (program, " ".join(args), process.returncode,
                                                    out, err))
         return out, err
-
-    def at_terminal(self, typed, *words):
-        """Run chapterd at a terminal, and return what it shows there."""
-        keyboard, terminal = pty.openpty()
-        os.write(keyboard, typed)
-        process = self.start("setsid", "-cw", "chapterd", *words, terminal=terminal)
-        error = process.communicate(timeout=120 * SLOW)[1]
-        check(process.returncode == 0, error)
-        os.write(terminal, b"END")
-        shown = b""
-        while not shown.endswith(b"END"):
-            shown += os.read(keyboard, 4096)
-        os.close(terminal)
-        os.close(keyboard)
-        return shown.decode()
 
     def stop(self):
         self.run("sh", "-c", "pid=$(cat %s) && kill $pid && while kill -0 $pid 2>/dev/null; do"
@@ -184,23 +168,6 @@ def test_one_command_each():
         chapter.stop()
         out, err = chapter.run("chapterd", "join", token)
         check("has already joined" in out and "in sync after" in out, out + err)
-
-
-def test_init_and_join_offer_the_key():
-    def check_key(machine, typed, *words):
-        shown = machine.at_terminal(typed, *words)
-        key = json.loads(machine.run("chapterctl", "--json", "keys", "show")[0])["backup_key"]
-        check("[Y/n]" in shown and bool(key) == typed.endswith(b"y\n"), shown)
-        if key:
-            machine.run("chapterctl", "backup", "/var/backups/chapterd/first")
-            machine.run("chapterd", "restore", "/var/backups/chapterd/first", "--identity", "-",
-                        "--dir", machine.path("restored"), stdin=shown)
-
-    with Machine() as hq:
-        check_key(hq, b"y\ny\n", "init", "--hq", "--listen", "127.0.0.1:%d" % free_port_pair())
-        for code, typed in (("fr", b"\ny\n"), ("be", b"y\n\n"), ("lu", b"n\n")):
-            with Machine() as chapter:
-                check_key(chapter, typed, "join", hq.invite(code))
 
 
 def test_proxy_and_credentials_reach_the_service():
@@ -266,7 +233,7 @@ def test_root_leaves_no_files_of_its_own():
         os.chown(backup, 0, 0)
         for place in ([], ["--dir", "/var/lib/chapterd/"]):
             shutil.rmtree(node)
-            out = hq.run("chapterd", "restore", backup, *place)[0]
+            out = hq.run("chapterd", "restore", backup, *place, "--identity", "-", stdin=key)[0]
             check("systemctl enable --now chapterd" in out, out)
             check(owners(node) == {USER}, "files of root's after restore")
             check(os.stat(node).st_mode & 0o777 == 0o710, "mode of the directory")
@@ -306,6 +273,6 @@ if __name__ == "__main__":
                                            capture_output=True).returncode != 0:
         skip_all("installing the service needs root, namespaces and setpriv")
     main(test_one_command_each, test_proxy_and_credentials_reach_the_service,
-         test_init_and_join_offer_the_key, test_hq_listens_on_port_443,
+         test_hq_listens_on_port_443,
          test_approval_is_waited_for, test_root_leaves_no_files_of_its_own,
          test_settings_in_etc, test_without_the_unit_all_is_as_ever)

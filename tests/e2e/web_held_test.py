@@ -81,7 +81,6 @@ def check_holder(fr):
 def test_held_backups_are_handed_out():
     with Dated() as f:
         fr = f.join("fr")
-        fr.ctl("keys", "backup")
         fr.add(name="Ann", phone="+33 1 23 45 67 89")
         until_held(f, fr)
         until_held(f, f.hq)

@@ -336,7 +336,6 @@ def test_nobody_holds_the_backup():
     """A backup on the same machine is not enough.  The status page still tells the sync state."""
     with Dated(begins="2031-06-02 12:00") as f:
         fr = f.join("fr")
-        fr.ctl("keys", "backup")
         fr.add(name="Nora Petit")
         f.hurry_until(lambda: fr.status()["node"]["held"]["current"], 300, "a held backup")
         f.pass_to("2031-06-20 12:00")

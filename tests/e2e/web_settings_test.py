@@ -3,6 +3,7 @@
 
 import json
 import os
+import re
 import shutil
 
 from browser import browser_of, run
@@ -138,15 +139,48 @@ def check_guide_links(browser):
 
 
 def download_backup(node, browser):
-    """Return the saved file and the secret key."""
-    key = node.ctl("keys", "backup")[1]
-    browser.driver.refresh()
+    """Return the saved file."""
     name, data = browser.download(lambda: browser.press("Download backup"))
     browser.sees("#message", "The backup was downloaded")
     browser.fits("backup")
     with open(os.path.join(node.federation.dir, name), "wb") as file:
         file.write(data)
-    return file.name, key
+    return file.name
+
+
+def test_the_key_is_printed():
+    """The sheet alone restores a backup, and only a visitor with full access sees it."""
+    with Federation() as f:
+        f.keeps_papers = False
+        fr = f.join("fr")
+        secret = fr.ask("keys.waiting")["secret"]
+        with page_of(fr, "--read-only") as page:
+            page.enter()
+            check(page.ask("keys.waiting")[0] == 403, "a reader sees the key")
+            check(page.ask("keys.confirm", secret=secret)[0] == 403, "a reader confirms the key")
+        with browser_of(fr) as browser:
+            browser.sees("#banner a", "Print your paper key")
+            browser.press("Settings")
+            browser.press("Download backup")
+            browser.sees("#message", "Print your paper key first")
+            browser.press("Print your paper key", "#backup a")
+            browser.sees(".key-sheet", "backups of Chapter fr")
+            sheet = browser.all(".key-sheet")[0].text
+            browser.fits("key")
+            check(len(re.findall(rb"/Type /Page\b", browser.printed())) == 1, "it is not one sheet")
+            browser.press("I have the key on paper")
+            browser.type("#field-ending", secret[-9:-1])
+            browser.press("Confirm", "dialog button")
+            browser.sees("dialog .field-error", "not the last eight characters")
+            check(not browser.all(".paper-key", "AGE"), "the key can be copied from the screen")
+            browser.type("#field-ending", secret[-8:].lower())
+            browser.press("Confirm", "dialog button")
+            browser.sees("#message", "Keep the sheet")
+            wait_until(lambda: not browser.all("#banner *"), 10, "the banner is gone")
+            browser.open("key")
+            browser.sees("main", "No key is waiting")
+        fr.ctl("backup", f.dir + "/file")
+        f.daemon("restore", f.dir + "/file", "--dir", f.dir + "/new", "--identity", "-", stdin=sheet)
 
 
 def test_handover():
@@ -159,11 +193,11 @@ def test_handover():
             browser.sees("#access a", "Hand over to a successor")
             invite(browser, "Marie", "Full access")
             token = take_link(browser).split("token=")[1]
-            backup, key = download_backup(fr, browser)
+            backup = download_backup(fr, browser)
             check_guide_links(browser)
         fr.stop()
         shutil.rmtree(fr.dir)
-        f.daemon("restore", backup, "--dir", fr.dir, "--identity", "-", stdin=key)
+        f.daemon("restore", backup, "--dir", fr.dir, "--identity", "-", stdin=fr.paper)
         fr.start()
         wait_until(lambda: fr.status()["node"]["state"] == "ok", 60, "HQ accepts the move")
         with browser_of(fr) as browser:
@@ -204,4 +238,4 @@ def test_direct_requests():
 
 
 if __name__ == "__main__":
-    run(test_settings_page, test_handover, test_direct_requests)
+    run(test_settings_page, test_the_key_is_printed, test_handover, test_direct_requests)

@@ -39,7 +39,7 @@ def fill(f):
     import_rows(lu, LIST, "--mode", "mirror")
     import_rows(lu, LIST[1:], "--mode", "mirror")
     ids["by_hand"] = lu.add(name="Hanne Decker", **PAID)["id"]
-    Path(f.dir, "backup.key").write_text(fr.ctl("keys", "backup")[1])
+    Path(f.dir, "backup.key").write_text(fr.ctl("keys", "backup", "--replace")[1])
     f.hurry_to(f.now() + 60)  # the nodes finish their work in the background
     f.agree()
     f.hq_has_all()

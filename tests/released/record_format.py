@@ -49,7 +49,7 @@ def record(path):
     with Federation() as f, tarfile.open(path, "w:xz") as archive:
         for code, count in ("fr", 120), ("lu", 30):
             fill(f.join(code), count)
-        f.nodes["fr"].ctl("backup", os.path.join(f.dir, "fr.backup"))
+        f.nodes["fr"].ctl("backup", os.path.join(f.dir, "fr.backup"), "--unencrypted")
         f.agree()
         f.all_current()
         answers = {code: answers_of(node) for code, node in f.nodes.items()}

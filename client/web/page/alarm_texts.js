@@ -53,6 +53,7 @@ const urgent = {
                                    "Since the update, headquarters decides the details of people on both lists. The changes to {count} members wait until you confirm.", count),
     "endings-waiting": (count) => n_("Headquarters has erased {count} of your members. Nothing changes here until you confirm.",
                                      "Headquarters has erased {count} of your members. They stay as they are until you confirm.", count),
+    "backup-key-unsaved": _("The key that opens your backup is only on this computer, and would be lost with it."),
 };
 
 /* Why an automatic backup failed (daemon/io/backup_fault.h). */

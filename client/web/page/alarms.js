@@ -16,6 +16,7 @@ const links = [
     [["chapters-silent"], "#/chapters", _("Chapters")],
     [["store-deleted", "live-copy"], "#/settings", _("Make a backup")],
     [["backup-unheld", "holds-hq-backup"], "#/settings", _("Settings")],
+    [["backup-key-unsaved"], "#/key", _("Print your paper key")],
     [["approval-waiting"], "#/invitations", _("Show invitations")],
     [["transfers-waiting", "transfers-refused", "transfers-unanswered", "counted-twice", "counted-nowhere",
       "transfer-stuck"],

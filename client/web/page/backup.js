@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* backup.js - Show who holds this node's backup, and make or download one by hand. */
+import { drawKeyReminder } from "./backup_key.js";
 import { el, fill, replace } from "./dom.js";
 import { drawHolders, markHeld } from "./holders.js";
 import { _, age, language } from "./language.js";
@@ -58,6 +59,7 @@ export async function drawBackup(place, page) {
     replace(place, el("div", { class: "card" },
         el("div", { class: "apart" }, el("h3", {}, markHeld(held)), !page.readOnly && action(_("Download backup"), download)),
         progress,
+        !where.encrypted && drawKeyReminder(),
         drawHolders(held, nameOf, page),
         el("p", { class: "hint" }, page.isHq ? _("The backup is sent automatically. Only the recovery key opens it, so keep that paper safe.")
             : _("The backup is sent automatically. Only your paper key opens it, so keep that paper safe.")),

@@ -13,8 +13,8 @@ export async function letterOf(language, federation, name, { token, expires }) {
         `${_("Install the package on a computer that stays on and runs Debian 12 or 13:")}\n`
           + "sudo apt install ./chapterd_*.deb",
         `${_("Join the federation:")}\nsudo chapterd join ${token}`,
-        _("Answer yes when that command offers a backup key, and keep the key on paper. You need it to restore a backup."),
         `${_("Open the web UI and import your list of members:")}\nsudo chapterctl web`,
+        _("Print the paper key when the page asks you to, and keep the sheet. You need it if the computer is lost."),
     ];
 
     return [filled(_("{federation} invites {name} to join. This invitation can be used once and expires on {time}.")),

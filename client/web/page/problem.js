@@ -19,9 +19,10 @@ export function learnEffects(known) {
 /* Sends "change" after a request that may have changed data, and "outage" if the server is silent. */
 export const requests = new EventTarget();
 
-/* Assume the worst of a request that is not known yet.  "bulk.begin" and "source.report" need write
+/* Assume the worst of a request that is not known yet.  The three in the list need write
  * access, but their failure must not suggest that members may have changed. */
-export const effectOf = (name) => ["bulk.begin", "source.report"].includes(name) ? "reads" : effects.get(name) ?? "steps";
+export const effectOf = (name) => ["bulk.begin", "keys.waiting", "source.report"].includes(name)
+    ? "reads" : effects.get(name) ?? "steps";
 
 function describeStatus(status) {
     switch (status) {

@@ -122,7 +122,9 @@ const texts = new Map(Object.entries({
     /* Access and backups */
     "backup-running": _("Another backup is being made. Try again when it has finished."),
     "downloads-running": _("Too many backups are being downloaded. Try again in ten minutes."),
-    "no-backup-key": _("A backup can be downloaded only after your administrator has created a backup key."),
+    "key-unsaved": _("Print your paper key first. Without it, nobody could open the file."),
+    "key-mistyped": _("These are not the last eight characters of the key. Check your sheet, or cancel to see the key again."),
+    "no-key-waits": _("Someone else has just confirmed or replaced this key. Ask your colleagues which sheet to keep."),
     "link-exists": _("Someone with this name already has access."),
     "name-reserved": _("This name is reserved. Choose another one."),
 }));

@@ -26,6 +26,7 @@ export const routes = [
     [/^lists$/, "lists", "showLists", "lists"],
     [/^review$/, "review_groups", "showReview", "lists", true],
     [/^settings$/, "settings", "showSettings", "settings"],
+    [/^key$/, "backup_key", "showKey", "settings"],
 
     [/^days$/, "days", "showDays", "days"],
     [/^day\/(\d{4}-\d\d-\d\d)$/, "day", "showDay", "days"],

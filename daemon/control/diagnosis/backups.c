@@ -11,6 +11,7 @@
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
 #include "proto/base/date.h"
 #include "proto/base/text_add.h"
 
@@ -120,6 +121,12 @@ static void add_failed(struct node *node, bool is_alarm, struct listing *list)
 
 void backups_add_alarms(struct node *node, struct listing *alarms)
 {
+    struct store_txn *txn = turn_read(node);
+
+    if (txn != NULL && backup_key_waits(node, txn))
+        alarm_add(alarms, ALARM("backup-key-unsaved"), "chapterctl keys backup",
+                  "the key that opens this chapter's backups is only on this machine. Print "
+                  "it, so that they can be restored if the machine is lost.");
     add_failed(node, true, alarms);
     if (!backup_runs(node) || clock_boot_ms() - node->jobs->backup->began_ms < STUCK_MS)
         return;
