@@ -288,6 +288,7 @@ COMMANDS = [
     # the store
     ("backup", "lu", ["backup", "BACKUP"], 0),
     ("backup-json", "fr", ["--json", "backup", "BACKUP-2"], 0),
+    ("backup-unencrypted", "lu", ["backup", "BACKUP-3", "--unencrypted"], 0),
     ("backup-there", "lu", ["backup", "BACKUP"], 1),
     ("backup-two-files", "lu", ["backup", "a", "b"], 2),
     ("feeds-export", "hq", ["feeds", "export", "FEEDS"], 0),
@@ -302,7 +303,7 @@ COMMANDS = [
     ("compact", "lu", ["compact"], 0),
     ("compact-json", "fr", ["--json", "compact"], 0),
     ("compact-word", "lu", ["compact", "now"], 2),
-    ("keys-backup-json", "lu", ["--json", "keys", "backup"], 0),
+    ("keys-backup-json", "lu", ["--json", "keys", "backup", "--replace"], 0),
     ("keys-backup-again", "lu", ["keys", "backup"], 1),
     ("keys-backup-replace", "lu", ["keys", "backup", "--replace"], 0),
     ("keys-show", "lu", ["keys", "show"], 0),
@@ -480,7 +481,8 @@ def arguments_of(f, words):
              "REPORT": os.path.join(f.dir, "report"), "REPORT-2": os.path.join(f.dir, "report-2"),
              "CONFIG": os.path.join(f.dir, "new.conf"),
              "WRONG-CONFIG": os.path.join(f.dir, "wrong.conf"),
-             "BACKUP": os.path.join(f.dir, "backup"), "BACKUP-2": os.path.join(f.dir, "backup-2")}
+             "BACKUP": os.path.join(f.dir, "backup"), "BACKUP-2": os.path.join(f.dir, "backup-2"),
+             "BACKUP-3": os.path.join(f.dir, "backup-3")}
     words = [files.get(w, w) for w in words]
     words = [f.hq.json(w[6:], "list")[0]["id"] if w.startswith("FIRST:") else w for w in words]
     if any(w.startswith("ID-OF-") for w in words):
