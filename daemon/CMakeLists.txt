@@ -3,8 +3,8 @@ add_subdirectory(core)
 add_subdirectory(io)
 
 # The layers, from top to bottom.  A layer calls only the layers below it.
-set(layers upgrade control audit applications erasure dissolution transfers governance recovery hq days
-    members gate own sync records trust turn)
+set(layers upgrade control audit applications erasure dissolution transfers governance held recovery hq
+    days members gate own sync records trust turn)
 list(TRANSFORM layers APPEND /*.c OUTPUT_VARIABLE patterns)
 
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS control/diagnosis/alarm_codes.txt)

@@ -42,7 +42,13 @@ enum wire_type {
     WIRE_KEY_NOTICE = 26, /* key_notice.h */
     WIRE_BEATS_REQUEST = 27,
     WIRE_BEATS = 28,
-    WIRE_TYPE_LAST = WIRE_BEATS
+    WIRE_HELD_OFFER = 29, /* held.h */
+    WIRE_HELD_WANT = 30,
+    WIRE_HELD_PIECE = 31,
+    WIRE_HELD_RECEIPT = 32,
+    WIRE_HELD_STANDBY = 33,
+    WIRE_HELD_HOLDERS = 34,
+    WIRE_TYPE_LAST = WIRE_HELD_HOLDERS
 };
 
 /* A list that is still encoded.  Its elements are read one by one from reader. */

@@ -66,12 +66,14 @@ enum argument_form {
     X(cursor, FORM_TEXT)                                                                       \
     X(days, FORM_UINT)                                                                         \
     X(date, FORM_DATE)                                                                         \
+    X(decline, FORM_BOOL)                                                                      \
     X(deep, FORM_BOOL)                                                                         \
     X(detailed, FORM_BOOL)                                                                     \
     X(doubts, FORM_BOOL)                                                                       \
     X(download, FORM_BOOL)                                                                     \
     X(dry_run, FORM_BOOL)                                                                      \
     X(due, FORM_DATE)                                                                          \
+    X(earlier, FORM_BOOL)                                                                      \
     X(email, FORM_TEXT)                                                                        \
     X(ends, FORM_TEXT)                                                                         \
     X(every_s, FORM_UINT)                                                                      \
@@ -143,6 +145,7 @@ enum argument_form {
     X(undated, FORM_BOOL)                                                                      \
     X(undoable, FORM_BOOL)                                                                     \
     X(unencrypted, FORM_BOOL)                                                                  \
+    X(version, FORM_TEXT)                                                                      \
     X(versions, FORM_LIST)                                                                     \
     X(wait_ms, FORM_UINT)                                                                      \
     X(who, FORM_TEXT)                                                                          \

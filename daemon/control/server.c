@@ -10,6 +10,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/search/lookup.h"
 #include "daemon/gate/member_index.h"
+#include "daemon/held/held.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
@@ -166,12 +167,29 @@ static enum status handle_despite_damage(struct request *request, struct mp_writ
     return turn_check(node, STORE_DAMAGED);
 }
 
+/* Timers send these even if nothing has changed, so they alone cause no held backup. */
+static bool is_bookkeeping(const struct request *request)
+{
+    static const char *const names[] = { "backup",       "databases.confirm", "export.made",
+                                         "import.base",  "import.begin",      "import.listed",
+                                         "source.begin", "source.end",        "verify",
+                                         "web.serve" };
+
+    for (size_t i = 0; i < COUNT_OF(names); i++)
+        if (strcmp(request->command->name, names[i]) == 0)
+            return true;
+    return false;
+}
+
 static enum status handle(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
+    const size_t writes = store_writes(&node->turn->txn);
     const uint64_t seq = batch_newest_seq(node);
     const enum status status = request->command->handle(request, writer);
 
+    if (store_writes(&node->turn->txn) > writes && !is_bookkeeping(request))
+        held_note_write(node);
     if (status == STORE_DAMAGED && request->error[0] == '\0')
         (void)turn_check(node, status);
     if (status == OK && ARGUMENT(request, who)->given && !node->turn->failed)

@@ -34,3 +34,10 @@ bool rate_take(struct rate *rate, const struct rate_limit *limit, uint64_t cost,
     rate->used += cost * PER_TOKEN;
     return true;
 }
+
+void rate_forgive(struct rate *rate, const struct rate_limit *limit, uint64_t debt_max)
+{
+    const uint64_t most = (limit->burst + debt_max) * PER_TOKEN;
+
+    rate->used = rate->used < most ? rate->used : most;
+}

@@ -28,5 +28,7 @@ void rate_charge(struct rate *rate, const struct rate_limit *limit, uint64_t cos
  * that costs more than the bucket's capacity is therefore still possible. */
 bool rate_take(struct rate *rate, const struct rate_limit *limit, uint64_t cost,
                int64_t now_ms);
+/* Cancel any debt above `debt_max` tokens. */
+void rate_forgive(struct rate *rate, const struct rate_limit *limit, uint64_t debt_max);
 
 #endif

@@ -5,6 +5,7 @@
 #include "daemon/dissolution/dissolution.h"
 #include "daemon/erasure/confirmations.h"
 #include "daemon/erasure/purge.h"
+#include "daemon/held/limit.h"
 #include "daemon/own/horizon.h"
 #include "daemon/records/erased.h"
 #include "daemon/trust/roster.h"
@@ -14,6 +15,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
+#include "proto/held.h"
 #include "proto/members/application.h"
 
 #include <string.h>
@@ -68,7 +70,7 @@ static enum status limit_to_history(const struct node *node, struct store_txn *t
 }
 
 static enum status has_confirmed(const struct node *node, struct store_txn *txn,
-                                 const char *code, const struct erase_report *report,
+                                 const char *code, struct erase_report *report,
                                  bool *out_confirmed)
 {
     *out_confirmed = true;
@@ -79,11 +81,16 @@ static enum status has_confirmed(const struct node *node, struct store_txn *txn,
         if (needed(node, report, feed) == 0)
             continue;
         status = store_get_purged(txn, code, node->feeds->list[feed]->stored.origin, &purged);
+        const bool has_purged = status == OK && purged.seq >= needed(node, report, feed);
+        const bool is_limited = has_purged && strcmp(code, node->self->code) == 0 &&
+                                limit_confirmation(node, txn, &purged);
+
         if (status == OK && feed == node->feeds->own && !BUG(CONFIRMED_IN_ANY_EPOCH))
             status = limit_to_history(node, txn, &purged);
         if (status != OK && status != NOT_FOUND)
             return status;
         *out_confirmed = status == OK && purged.seq >= needed(node, report, feed);
+        report->held |= is_limited && !*out_confirmed;
     }
     return OK;
 }
@@ -108,7 +115,8 @@ static enum status find_databases(const struct node *node, struct store_txn *txn
            (status = databases_next(txn, &database)) == OK)
         if (database_lags(node, &database, report))
             add_database(report, node->self->code, database.name);
-    if (at_hq->name[0] != '\0' && at_hq->seq < report->seq)
+    if (at_hq->name[0] != '\0' && at_hq->seq < report->seq &&
+        strcmp(at_hq->name, HELD_AWAITED) != 0)
         add_database(report, "hq", at_hq->name);
     return status == NOT_FOUND ? OK : status;
 }
@@ -133,6 +141,9 @@ static enum status sort_node(struct node *node, struct store_txn *txn,
     const bool has_purged =
         confirmed || (is_self && report->purged_here && standing_of(node) != STANDING_ENROLLED);
 
+    if (!has_purged && strcmp(entry->code, "hq") == 0 &&
+        strcmp(node->confirmations->awaited.name, HELD_AWAITED) == 0)
+        report->held |= node->confirmations->awaited.seq < report->seq;
     if (has_purged && !awaits_database(report, entry->code))
         memcpy(report->confirmed[report->confirmed_count++], entry->code, CODE_SIZE);
     else if (entry->state != CHAPTER_ENROLLED && !is_self)
@@ -239,6 +250,8 @@ const char *erase_waits_for(const struct erase_report *report)
             return "HQ has yet to remove the member from the revoked chapter's data";
     if (report->database_count != 0)
         return "a database has not confirmed the erasure yet";
+    if (report->held)
+        return "a held backup that has the member is yet to be replaced";
     if (report->waiting_count != 0)
         return "some nodes have not confirmed the erasure yet";
     return NULL;

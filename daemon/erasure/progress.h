@@ -23,6 +23,7 @@ struct erase_report {
     bool purged_here;    /* this node's store has also been compacted since */
     bool forgotten;      /* this node's horizon has passed the tombstone */
     bool hq_stated;      /* HQ has confirmed the removal, which must come first (R13.16) */
+    bool held;           /* a held backup that has the member is yet to be replaced */
     char confirmed[ORIGINS_MAX][CODE_SIZE]; /* nodes that have purged the member */
     size_t confirmed_count;
     char waiting[ORIGINS_MAX][CODE_SIZE]; /* nodes that have not confirmed yet */

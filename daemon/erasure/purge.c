@@ -8,6 +8,7 @@
 #include "daemon/days/counted_lists.h"
 #include "daemon/days/deceased.h"
 #include "daemon/erasure/confirmations.h"
+#include "daemon/held/job.h"
 #include "daemon/io/store/compact.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/typed_records.h"
@@ -231,7 +232,7 @@ static bool holds_snapshot(const struct node *node)
     for (const struct job *job = node->jobs->first; job != NULL; job = job->next)
         if (job->stays)
             return true;
-    return backup_runs(node);
+    return backup_runs(node) || held_job_runs(node);
 }
 
 /* Get the new confirmation that a compaction would allow if it began now, or NOT_FOUND. */
@@ -432,6 +433,7 @@ static void end_compaction(struct node *node, enum status status)
                   (unsigned long long)store_file_bytes(node->turn->store),
                   (long long)compaction->worked_ms);
         confirmations_tell_all(node);
+        held_due_now(node);
         return;
     }
     if (!compaction->asked) {

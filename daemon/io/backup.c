@@ -3,7 +3,6 @@
 #include "daemon/io/backup.h"
 
 #include "daemon/io/file.h"
-#include "daemon/io/store/entries.h"
 #include "daemon/io/store/pack.h"
 
 #include <errno.h>
@@ -94,14 +93,13 @@ static enum status take_header(struct backup *backup, struct byte_range *rest)
     return mp_reader_finish(&reader);
 }
 
-static enum status open_with(struct backup *backup, const char *path,
-                             const struct age_identities *identities, const uint8_t *file_key)
+static enum status check_with(struct backup *backup, const struct age_identities *identities,
+                              const uint8_t *file_key)
 {
     struct byte_range plain = { read_file, backup, 0, 0 };
     struct stat found;
     enum status status;
 
-    backup->fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (backup->fd < 0 || fstat(backup->fd, &found) != 0)
         return status_of_errno(errno);
     if (!S_ISREG(found.st_mode))
@@ -118,6 +116,18 @@ static enum status open_with(struct backup *backup, const char *path,
         (status = check_hash(plain, backup->hash)) != OK)
         return status;
     return entries_check(&backup->entries);
+}
+
+static enum status open_with(struct backup *backup, const char *path,
+                             const struct age_identities *identities, const uint8_t *file_key)
+{
+    backup->fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    return check_with(backup, identities, file_key);
+}
+
+enum status backup_check(struct backup *backup)
+{
+    return check_with(backup, NULL, NULL);
 }
 
 enum status backup_open(struct backup *backup, const char *path,
@@ -147,26 +157,15 @@ enum status backup_restore(const struct backup *backup, const char *dir)
 
 /* --- writing ------------------------------------------------------------------------------ */
 
-/* Buffers the output into large writes, hashes it, and encrypts it if there is a key. */
+/* Buffers the output into large writes, and encrypts it if there is a key. */
 struct sink {
     int fd;
     uint64_t size; /* of the file */
     bool encrypts;
     struct age_writer age;
     size_t used;
-    crypto_generichash_state hash;
     uint8_t piece[PIECE_SIZE];
 };
-
-static struct sink *sink_new(void)
-{
-    struct sink *sink = calloc(1, sizeof *sink);
-
-    if (sink == NULL)
-        return NULL;
-    crypto_generichash_init(&sink->hash, NULL, 0, HASH_SIZE);
-    return sink;
-}
 
 /* Wipe the buffer, because the secret keys passed through it. */
 static void sink_free(struct sink **sink)
@@ -198,7 +197,6 @@ static enum status sink_put(void *context, struct slice bytes)
     struct sink *sink = context;
     enum status status;
 
-    crypto_generichash_update(&sink->hash, bytes.data, bytes.size);
     while (bytes.size > 0) {
         const size_t room = PIECE_SIZE - sink->used;
         const size_t size = bytes.size < room ? bytes.size : room;
@@ -212,7 +210,22 @@ static enum status sink_put(void *context, struct slice bytes)
     return OK;
 }
 
-static enum status write_header(struct sink *sink, const struct identity *identity,
+struct hashing {
+    crypto_generichash_state hash;
+    entries_put *put;
+    void *context;
+};
+
+static enum status put_hashed(void *context, struct slice bytes)
+{
+    struct hashing *hashing = context;
+
+    crypto_generichash_update(&hashing->hash, bytes.data, bytes.size);
+    return hashing->put(hashing->context, bytes);
+}
+
+/* The keys go separately from the time, so that a difference need not repeat them. */
+static enum status write_header(struct hashing *hashing, const struct identity *identity,
                                 const struct backup_header *header)
 {
     uint8_t bytes[LEAD_SIZE + HEADER_SIZE_MAX];
@@ -227,6 +240,8 @@ static enum status write_header(struct sink *sink, const struct identity *identi
     mp_write_text(&writer, header->code);
     mp_write_bin(&writer, header->federation, HASH_SIZE);
     mp_write_uint(&writer, header->created);
+    const size_t keys_at = LEAD_SIZE + writer.size;
+
     crypto_sign_ed25519_sk_to_seed(seed, identity->sign.secret);
     mp_write_bin(&writer, seed, SEED_SIZE);
     mp_write_bin(&writer, identity->curve_secret, KEY_SIZE);
@@ -235,27 +250,42 @@ static enum status write_header(struct sink *sink, const struct identity *identi
         return writer.status;
     pack_bytes(&packer, magic, MAGIC_SIZE);
     pack_u32(&packer, (uint32_t)writer.size);
-    status = sink_put(sink, slice_of(bytes, LEAD_SIZE + writer.size));
+    if ((status = put_hashed(hashing, slice_of(bytes, keys_at))) == OK)
+        status =
+            put_hashed(hashing, slice_of(bytes + keys_at, LEAD_SIZE + writer.size - keys_at));
     sodium_memzero(bytes, sizeof bytes);
     return status;
+}
+
+enum status backup_serialize(struct store_txn *txn, const struct identity *identity,
+                             const struct backup_header *header, const char *only,
+                             entries_put *put, void *context)
+{
+    struct hashing hashing = { .put = put, .context = context };
+    uint8_t hash[HASH_SIZE];
+    enum status status;
+
+    crypto_generichash_init(&hashing.hash, NULL, 0, HASH_SIZE);
+    if ((status = write_header(&hashing, identity, header)) == OK)
+        status = entries_write(txn, only, put_hashed, &hashing);
+    crypto_generichash_final(&hashing.hash, hash, sizeof hash);
+    return status == OK ? put(context, slice_of(hash, sizeof hash)) : status;
 }
 
 static enum status fill(struct sink *sink, struct store *store, const struct identity *identity,
                         const struct backup_header *header)
 {
-    uint8_t hash[HASH_SIZE];
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
     enum status status;
 
     sink->encrypts = header->key[0] != '\0';
     if (sink->encrypts &&
         (status = age_writer_init(&sink->age, header->key, sink_write, sink)) != OK)
         return status;
-    if ((status = write_header(sink, identity, header)) != OK ||
-        (status = entries_write(store, sink_put, sink)) != OK)
-        return status;
-    crypto_generichash_final(&sink->hash, hash, sizeof hash);
-    if ((status = sink_put(sink, slice_of(hash, sizeof hash))) != OK ||
-        (status = sink_flush(sink)) != OK ||
+    if ((status = store_begin_read(store, &txn)) == OK)
+        status = backup_serialize(&txn, identity, header, NULL, sink_put, sink);
+    store_abort(&txn); /* a slow disk must not keep the snapshot open */
+    if (status != OK || (status = sink_flush(sink)) != OK ||
         (sink->encrypts && (status = age_writer_finish(&sink->age)) != OK))
         return status;
     return fsync(sink->fd) == 0 ? OK : status_of_errno(errno);
@@ -311,7 +341,7 @@ enum status backup_write(struct store *store, const struct identity *identity,
                          const struct backup_header *header, const char *path,
                          uint64_t *out_size)
 {
-    CLEANUP(sink_free) struct sink *sink = sink_new();
+    CLEANUP(sink_free) struct sink *sink = calloc(1, sizeof *sink);
     const enum status status = write_file(sink, store, identity, header, path);
 
     if (status == OK)
@@ -322,7 +352,7 @@ enum status backup_write(struct store *store, const struct identity *identity,
 enum status backup_write_checked(struct store *store, const struct identity *identity,
                                  const struct backup_header *header, const char *path)
 {
-    CLEANUP(sink_free) struct sink *sink = sink_new();
+    CLEANUP(sink_free) struct sink *sink = calloc(1, sizeof *sink);
     CLEANUP(backup_close) struct backup backup = { .fd = -1 };
     const enum status status = write_file(sink, store, identity, header, path);
 

@@ -19,7 +19,7 @@
 #define CHAPTERD_BACKUP_H
 
 #include "daemon/io/identity.h"
-#include "daemon/io/store.h"
+#include "daemon/io/store/entries.h"
 #include "proto/base/age.h"
 
 struct backup_header {
@@ -31,6 +31,10 @@ struct backup_header {
 
 #define BACKUP_PART ".chapterd-part" /* no user gives a backup such a name */
 
+/* Pass the clear text of a backup to `put`.  entries_write() explains `only`. */
+enum status backup_serialize(struct store_txn *txn, const struct identity *identity,
+                             const struct backup_header *header, const char *only,
+                             entries_put *put, void *context) MUST_CHECK;
 /* Rename a finished backup. Return EXISTS if `path` exists. */
 enum status backup_give_name(const char *part, const char *path) MUST_CHECK;
 /* Write a backup to `path`. Return EXISTS if it exists. The name ends in BACKUP_PART until
@@ -62,6 +66,8 @@ struct backup {
  * version. Close the backup in any case. The caller can drop its privileges after this step. */
 enum status backup_open(struct backup *backup, const char *path,
                         const struct age_identities *identities) MUST_CHECK;
+/* Do the same for the clear text in `backup->fd`. */
+enum status backup_check(struct backup *backup) MUST_CHECK;
 void backup_close(struct backup *backup);
 /* Create the keys and the store in dir from the backup. Return EXISTS if dir already has
  * either. */

@@ -3,6 +3,7 @@
  *
  * The daemon stays in the foreground.  It logs to stderr, and that includes startup errors. */
 #include "chapterd/version.h"
+#include "daemon/held/job.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/file.h"
 #include "daemon/io/notify.h"
@@ -314,7 +315,8 @@ static enum status give_memory_back(const struct node *node)
     if (!owed && changes - changes_then < GIVE_BACK_CHANGES)
         return OK;
     changes_then = changes;
-    if (quiet && !backup_runs(node) && node->turn->full_last_failure_ms == 0)
+    if (quiet && !backup_runs(node) && !held_job_runs(node) &&
+        node->turn->full_last_failure_ms == 0)
         status = store_give_memory_back(node->turn->store);
     owed = status == AGAIN;
     (void)malloc_trim(0);
@@ -433,6 +435,16 @@ static void end_broken(const char *what)
     _exit(COMMAND_FAILED);
 }
 
+/* Containers share the kernel's id too.  Return NULL if it cannot be read. */
+static const char *identify_machine(void)
+{
+    static char id[64];
+    CLEANUP(file_close)
+    const int fd = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
+
+    return fd >= 0 && read(fd, id, sizeof id - 1) > 0 ? id : NULL;
+}
+
 static int run_node(struct run *run)
 {
     CLEANUP(node_close) struct node *node = NULL;
@@ -448,6 +460,7 @@ static int run_node(struct run *run)
                                   .would_start = would_start,
                                   .backups_copied = &run->settings.backups_copied,
                                   .log_size = run->settings.redo_log ? STORE_REDO_SIZE : 0,
+                                  .machine = identify_machine(),
                                   .packs = true };
     enum status status;
 

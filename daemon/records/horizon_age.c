@@ -12,7 +12,6 @@
 
 /* A change becomes old after one or two periods, and so before its tombstone expires. Only
  * days on which the node runs count, so a jump of the clock makes nothing old. */
-#define PERIOD_DAYS (REMOVALS_KEPT_DAYS / 3)
 
 struct reached {
     uint64_t epoch;
@@ -43,7 +42,7 @@ static struct reached get(struct store_txn *txn, const char *origin, uint64_t ep
     reached.epoch = mp_read_uint(&reader, EPOCH_MAX);
     reached.old_seq = mp_read_uint(&reader, SEQ_MAX);
     reached.recent_seq = mp_read_uint(&reader, SEQ_MAX);
-    reached.days_left = mp_read_uint(&reader, PERIOD_DAYS);
+    reached.days_left = mp_read_uint(&reader, HORIZON_AGE_DAYS);
     return mp_reader_finish(&reader) == OK && reached.epoch == epoch ? reached : nothing;
 }
 
@@ -77,7 +76,7 @@ enum status horizon_age_mark_day(struct node *node)
             reached = (struct reached){ .epoch = mark->epoch,
                                         .old_seq = reached.recent_seq,
                                         .recent_seq = mark->seq,
-                                        .days_left = PERIOD_DAYS };
+                                        .days_left = HORIZON_AGE_DAYS };
         status = put(&node->turn->txn, origin, &reached);
     }
     return status;

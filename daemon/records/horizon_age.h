@@ -12,6 +12,9 @@
 
 struct node;
 
+/* A horizon that is not this old counts as an erasure's. */
+#define HORIZON_AGE_DAYS (REMOVALS_KEPT_DAYS / 3)
+
 /* Note how far each feed has got. Call this once a day, in a turn that is writing. */
 enum status horizon_age_mark_day(struct node *node) MUST_CHECK;
 /* Check whether this node has long held every change up to the horizon. */

@@ -31,6 +31,11 @@ bool backup_find_series(const struct node *node, struct backup_series *out)
                     out->creates_directory ? "/backups" : "") < BACKUP_PATH_SIZE;
 }
 
+uint64_t backup_room_bytes(const struct node *node)
+{
+    return 2 * store_used_bytes(node->turn->store) + ((uint64_t)32 << 20);
+}
+
 static bool is_in(const char *directory, const char file[BACKUP_PATH_SIZE])
 {
     char copy[BACKUP_PATH_SIZE], outer[PATH_MAX], inner[PATH_MAX];

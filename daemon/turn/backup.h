@@ -49,6 +49,8 @@ struct backup_job {
 
 /* Describe this node's series as of now.  Return false if its directory's path is too long. */
 bool backup_find_series(const struct node *node, struct backup_series *out);
+/* Return the free space that automatic backups leave for edits, and for a compaction. */
+uint64_t backup_room_bytes(const struct node *node);
 /* Start a backup and take ownership of the job, which must be on the heap with `path`,
  * `facts` and `asker` set. Return NO_MEMORY if no thread can be created, or AGAIN if the caller
  * must retry in the next turn. In both cases the job is freed. */

@@ -66,7 +66,8 @@ struct node_config {
     bool packs;          /* compress changes for peers that support it */
     bool live_copy;      /* the directory was copied while its daemon ran */
     const char *backups_only_in; /* the setting backup_dir in a sandbox; NULL: anywhere */
-    const char *sandbox;         /* description of the active sandbox; NULL: none */
+    const char *machine; /* the same text for all nodes on this machine; NULL: unknown */
+    const char *sandbox; /* description of the active sandbox; NULL: none */
     settings_function *settings; /* NULL if there is no configuration file */
     const bool *backups_copied;  /* the setting, which a reload can change; NULL: no */
     /* Return false, with the cause and the remedy, if a restart would fail. Only a thorough
@@ -85,6 +86,8 @@ struct node_config {
     /* Slow compactions down, so that much happens while a small store is copied. */
     size_t compact_slice_bytes; /* 0: COMPACT_SLICE_BYTES */
     int64_t compact_pause_ms;   /* the longest time between two slices */
+    bool held_inline;           /* write held backups without a thread */
+    unsigned held_quiet_s;      /* 0: HELD_QUIET_S */
 };
 
 #endif

@@ -22,7 +22,7 @@
     X(addresses) X(dissolution) X(follow_up) X(remind) X(hq_links) X(answers) X(routing)       \
     X(intake) X(endings) X(applications) X(new_backup) X(compaction) X(confirmations) X(daily) \
     X(audit) X(server) X(search_index) X(history_index) X(surveys) X(voters) X(auto_backup)    \
-    X(outgoing_indexes) X(rolls) X(moved_counts)
+    X(outgoing_indexes) X(rolls) X(moved_counts) X(held)
 /* clang-format on */
 
 #define NODE_POINTER(name) struct name *name; /* NOLINT(bugprone-macro-parentheses) */

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "proto/head.h"
+#include "proto/held.h"
 #include "proto/members/applicants.h"
 #include "proto/token.h"
 #include "proto/wire.h"
@@ -237,6 +238,35 @@ static inline bool again_write_applicants(struct slice message, struct mp_writer
     return true;
 }
 
+static inline bool again_write_held(struct slice message, struct mp_writer *writer)
+{
+    static struct held_holders holders;
+    uint8_t bytes[HELD_LABEL_SIZE_MAX];
+    struct held_receipt receipt;
+    struct held_standby standby;
+    struct held_label label;
+    struct held_piece piece;
+    struct mp_writer inner;
+    struct slice raw;
+
+    mp_writer_init(&inner, bytes, sizeof bytes);
+    if (held_read_offer(message, &raw) == OK && held_read_label(raw, &label) == OK) {
+        held_write_label(&inner, &label);
+        held_write_offer(writer, mp_writer_bytes(&inner));
+    } else if (held_read_piece(message, &piece) == OK) {
+        held_write_piece(writer, &piece);
+    } else if (held_read_receipt(message, &receipt) == OK) {
+        held_write_receipt(writer, &receipt);
+    } else if (held_read_standby(message, &standby) == OK) {
+        held_write_standby(writer, &standby);
+    } else if (held_read_holders(message, &holders) == OK) {
+        held_write_holders(writer, &holders);
+    } else {
+        return false;
+    }
+    return true;
+}
+
 /* False if it was refused.  An enrol is written with another key: all but its signature. */
 static inline bool again_write_message(struct slice message, struct mp_writer *writer)
 {
@@ -378,7 +408,7 @@ static inline bool again_write_message(struct slice message, struct mp_writer *w
         wire_write_address(writer, address);
         return true;
     default:
-        return false;
+        return again_write_held(message, writer);
     }
 }
 

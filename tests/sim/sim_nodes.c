@@ -104,6 +104,8 @@ void sim_start(int index)
         .listen = sim->address,
         .advertise = sim->moves != 0 ? sim->address : NULL,
         .control_path = "",
+        .machine = sim->dir,
+        .held_inline = true,
         .store_size = sim->store_size,
         .log_size = sim_log_size(index),
         .chunk_changes_max = world.plan.chunk_changes,

@@ -94,6 +94,14 @@ static enum status hash_bytes(void *context, struct slice bytes)
     return OK;
 }
 
+static void hash_entries(struct store *store, uint8_t hash[HASH_SIZE])
+{
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+
+    assert_ok(store_begin_read(store, &txn));
+    assert_ok(entries_write(&txn, NULL, hash_bytes, hash));
+}
+
 static void a_backup_is_the_same_before_and_after_a_merge(void **state)
 {
     struct place *place = *state;
@@ -104,9 +112,9 @@ static void a_backup_is_the_same_before_and_after_a_merge(void **state)
     assert_ok(store_begin_write(place->store, &place->txn));
     add_unsorted(place, 11, PER_TURN);
     store_abort(&place->txn);
-    assert_ok(entries_write(place->store, hash_bytes, before));
+    hash_entries(place->store, before);
     merge_all(place);
-    assert_ok(entries_write(place->store, hash_bytes, after));
+    hash_entries(place->store, after);
     assert_memory_equal(before, after, HASH_SIZE);
 }
 

@@ -7,6 +7,7 @@
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/cause.h"
 #include "daemon/control/diagnosis/fetch_report.h"
+#include "daemon/control/diagnosis/held.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/notices.h"
@@ -115,6 +116,8 @@ static void write_node(struct mp_writer *writer, struct node *node)
     value_write_key_hex(writer, "federation", node->self->federation, HASH_SIZE);
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
     write_heard(writer, node);
+    mp_write_text(writer, "held");
+    held_write_status(node, writer);
     mp_write_key_text(writer, "name", roster_name_of(node, node->self->code));
     fetch_report_write(writer, node, &fetches);
     losses_write_doubts(node, writer);

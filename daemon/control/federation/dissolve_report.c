@@ -158,6 +158,10 @@ static void explain_purge(const struct erase_report *report, struct wait *wait)
         wait->cause = "database";
         SAY(wait->text, "a database has not confirmed the purge yet");
         SAY(wait->remedy, "chapterd-pg status");
+    } else if (report->held) {
+        wait->cause = "unconfirmed";
+        SAY(wait->text, "a held backup that has the members is yet to be replaced");
+        SAY(wait->remedy, "wait; that can take a day");
     } else if (report->waiting_count != 0) {
         wait->cause = "unconfirmed";
         SAY(wait->text, "some nodes have not confirmed the purge yet");

@@ -30,7 +30,6 @@
 #define POLL_MS 100
 #define PIECE_SIZE_MAX ((size_t)1024 * 1024)
 #define HOUR_S 3600
-#define ROOM_SPARE ((uint64_t)32 * 1024 * 1024)
 
 static const struct backup_fault busy = { .cause = BACKUP_BUSY, .status = REFUSED };
 
@@ -153,7 +152,7 @@ static enum status choose_path(struct request *request, struct store_txn *txn,
         series->newest = node->self->is_hq ? BACKUP_SERIES_KEPT_AT_HQ : BACKUP_SERIES_KEPT;
     /* Leave room for edits, and for the compaction of an erasure. */
     if (ARGUMENT(request, if_due)->flag)
-        series->room_bytes = 2 * store_used_bytes(node->turn->store) + ROOM_SPARE;
+        series->room_bytes = backup_room_bytes(node);
     return OK;
 }
 

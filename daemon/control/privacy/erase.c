@@ -66,6 +66,7 @@ static void write_report(const struct node *node, struct mp_writer *writer,
     value_write_key_text(writer, "cut_off", slice_of_text(standing_name(standing_of(node))));
     confirmations_write_databases(writer, report);
     mp_write_key_bool(writer, "done", waiting == NULL);
+    mp_write_key_bool(writer, "held", report->held);
     value_write_key_uuid(writer, "id", id);
     confirmations_write_codes(writer, "missing", report->waiting, report->waiting_count);
     mp_write_key_bool(writer, "purged_here", report->purged_here);

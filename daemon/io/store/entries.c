@@ -20,53 +20,146 @@
 
 #define KEY_SIZE_MAX 511 /* LMDB's limit */
 #define SIZES_SIZE 6
+#define SMALL_ENTRY_SIZE 2048
 #define BUFFER_SIZE ((size_t)256 * 1024)
 
 /* --- writing ------------------------------------------------------------------------------ */
 
-static enum status write_entry(entries_put *put, void *context, struct slice key,
+struct writing {
+    struct store_txn *txn;
+    const char *only;
+    uint32_t
+        generations[TIERS_PUBLISHED + KEPT_STATES_MAX]; /* of that feed; the first counts */
+    size_t count;
+    entries_put *put;
+    void *context;
+};
+
+static enum status write_entry(const struct writing *writing, struct slice key,
                                struct slice value)
 {
-    uint8_t sizes[SIZES_SIZE];
-    struct packer packer = { sizes };
-    enum status status;
+    uint8_t bytes[SMALL_ENTRY_SIZE];
+    struct packer packer = { bytes };
+    const size_t lead = SIZES_SIZE + key.size;
 
     if (key.size == 0 || key.size > KEY_SIZE_MAX || (uint32_t)value.size != value.size)
         return STORE_DAMAGED;
     notify_alive(); /* on a full disk this runs in the event loop; elsewhere it is a no-op */
     pack_u16(&packer, (uint16_t)key.size);
     pack_u32(&packer, (uint32_t)value.size);
-    if ((status = put(context, slice_of(sizes, sizeof sizes))) != OK ||
-        (status = put(context, key)) != OK)
-        return status;
-    return put(context, value);
+    pack_bytes(&packer, key.data, key.size);
+    if (lead + value.size > sizeof bytes) {
+        const enum status status = writing->put(writing->context, slice_of(bytes, lead));
+
+        return status == OK ? writing->put(writing->context, value) : status;
+    }
+    if (value.size != 0)
+        pack_bytes(&packer, value.data, value.size);
+    return writing->put(writing->context, slice_of(bytes, lead + value.size));
 }
 
-static enum status write_table(struct store_txn *txn, enum table table, entries_put *put,
-                               void *context)
+static uint32_t generation_of(struct slice key)
+{
+    struct unpacker unpacker = unpacker_of(key);
+
+    return unpack_u32(&unpacker);
+}
+
+static bool is_selected(const struct writing *writing, enum table table, struct slice key)
+{
+    if (writing->only == NULL)
+        return true;
+    switch (table) {
+    case TABLE_FEEDS:
+    case TABLE_HEADS:
+    case TABLE_RETAINED:
+        return slice_begins(key, slice_of(writing->only, strlen(writing->only) + 1));
+    case TABLE_RECORDS:
+    case TABLE_BY_ID:
+    case TABLE_REMOVALS:
+    case TABLE_SUMS:
+    case TABLE_CENSUS:
+        for (size_t i = 0; i < writing->count; i++)
+            if (writing->generations[i] != 0 && writing->generations[i] == generation_of(key))
+                return true;
+        return false;
+    case TABLE_STAGING:
+    case TABLE_DISCARDS:
+        return false;
+    default:
+        return true;
+    }
+}
+
+/* The totals over all feeds, in generation 0, become the counters of the one feed. */
+static enum status write_totals(const struct writing *writing)
+{
+    CLEANUP(table_scan_close) struct table_scan scan = { 0 };
+    uint8_t total[4 + CENSUS_KEY_SIZE] = { 0 };
+    struct slice key;
+    struct slice value;
+    enum status status = table_scan_open(writing->txn, TABLE_CENSUS, SLICE_NONE, &scan);
+
+    while (status == OK && (status = table_scan_next(&scan, &key, &value)) == OK) {
+        if (key.size != sizeof total || writing->generations[0] == 0 ||
+            generation_of(key) != writing->generations[0])
+            continue;
+        memcpy(total + 4, key.data + 4, CENSUS_KEY_SIZE);
+        status = write_entry(writing, slice_of(total, sizeof total), value);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status write_table(const struct writing *writing, enum table table)
 {
     static const uint8_t end[2] = { 0 };
     CLEANUP(table_scan_close) struct table_scan scan = { 0 };
     struct slice key;
     struct slice value;
-    enum status status = table_scan_open(txn, table, SLICE_NONE, &scan);
+    enum status status = table_scan_open(writing->txn, table, SLICE_NONE, &scan);
 
+    if (status == OK && table == TABLE_CENSUS && writing->only != NULL)
+        status = write_totals(writing);
     while (status == OK && (status = table_scan_next(&scan, &key, &value)) == OK)
-        if (table != TABLE_META || redo_strip(key, &value))
-            status = write_entry(put, context, key, value);
-    return status == NOT_FOUND ? put(context, slice_of(end, sizeof end)) : status;
+        if (is_selected(writing, table, key) &&
+            (table != TABLE_META || redo_strip(key, &value)))
+            status = write_entry(writing, key, value);
+    return status == NOT_FOUND ? writing->put(writing->context, slice_of(end, sizeof end))
+                               : status;
 }
 
-enum status entries_write(struct store *store, entries_put *put, void *context)
+static enum status find_generations(struct writing *writing)
 {
-    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    struct store_retained kept;
+    struct store_feed feed;
+    enum status status = store_get_feed(writing->txn, writing->only, &feed);
+
+    if (status != OK)
+        return status;
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        writing->generations[writing->count++] = feed.tier[tier].generation;
+    for (status = store_next_retained(writing->txn, NULL, &kept); status == OK;
+         status = store_next_retained(writing->txn, &kept, &kept)) {
+        if (strcmp(kept.origin, writing->only) != 0)
+            continue;
+        if (writing->count == COUNT_OF(writing->generations))
+            return TOO_LARGE;
+        writing->generations[writing->count++] = kept.generation;
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status entries_write(struct store_txn *txn, const char *only, entries_put *put,
+                          void *context)
+{
+    struct writing writing = { .txn = txn, .only = only, .put = put, .context = context };
     const uint8_t tables = TABLE_COUNT;
-    enum status status = store_begin_read(store, &txn);
+    enum status status = only == NULL ? OK : find_generations(&writing);
 
     if (status == OK)
         status = put(context, slice_of(&tables, 1));
     for (int table = 0; table < TABLE_COUNT && status == OK; table++)
-        status = write_table(&txn, (enum table)table, put, context);
+        status = write_table(&writing, (enum table)table);
     return status;
 }
 
@@ -204,6 +297,26 @@ enum status entries_check(const struct byte_range *bytes)
     while (status == OK)
         status = next_part(&entries, &entry);
     return status == NOT_FOUND ? OK : status;
+}
+
+enum status entries_get_meta(const struct byte_range *bytes, const char *name, uint8_t *out,
+                             size_t out_size, struct slice *out_value)
+{
+    struct entries entries;
+    struct entry entry = { .size = 0 };
+    enum status status = entries_begin(bytes, &entries);
+
+    while (status == OK && (status = next_part(&entries, &entry)) == OK) {
+        if (entries.table != TABLE_META)
+            return NOT_FOUND;
+        if (!slice_is_text(entry.key, name))
+            continue;
+        if (entry.size > out_size)
+            return TOO_LARGE;
+        *out_value = slice_of(memcpy(out, entry.part.data, entry.part.size), entry.part.size);
+        break;
+    }
+    return status;
 }
 
 enum status entries_fill(const struct byte_range *bytes, const char *path, uint64_t map_size)

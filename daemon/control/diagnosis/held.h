@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* held.h - Tell who holds this node's backup, and raise the alarm if no other machine does. */
+#ifndef CHAPTERD_CONTROL_DIAGNOSIS_HELD_H
+#define CHAPTERD_CONTROL_DIAGNOSIS_HELD_H
+
+#include "daemon/control/listing.h"
+
+struct node;
+
+/* Check whether changes have waited a day for another machine. */
+bool held_is_overdue(struct node *node);
+/* Write {current, holders, unheld}. */
+void held_write_status(struct node *node, struct mp_writer *writer);
+void held_add_alarms(struct node *node, struct listing *alarms);
+void held_add_notices(struct node *node, struct listing *notices);
+
+#endif
