@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """The age of the last local backup, the automatic ones, and file copies of a running node."""
 
+import json
 import os
 import pathlib
 import shutil
@@ -44,6 +45,17 @@ def checked(node):
     return code, out
 
 
+def monitors(node):
+    """Ask each kind of monitor whether changes wait for another machine."""
+    said = "no other machine has a backup"
+    metrics = node.ctl("metrics")[1]
+    finding, = (x for x in json.loads(node.ctl("--json", "doctor", check=False)[1])
+                if x["check"] == "backup")
+    return [last(node)["due"], said in checked(node)[1],
+            said in finding["text"] and not finding["ok"],
+            "\nchapterd_backup_due 1\n" in metrics, "\nchapterd_backup_away_due 1\n" in metrics]
+
+
 def pass_to(f, moment):
     f.pass_to(moment)
     for node in f.running():
@@ -70,6 +82,13 @@ def test_the_last_backup():
         for node in (hq, fr):
             check(days(node) == 44, last(node))
             check(not told(node, "notices"), "a reminder to make a backup")
+
+        # HQ's only holder is on its own machine.
+        wait_until(lambda: monitors(hq) == [True] * 5, MENDED, "all monitors name the problem")
+        with open(os.path.join(hq.dir, "chapterd.conf"), "a") as file:
+            file.write("backups_copied = yes\n")
+        hq.ctl("config", "reload")
+        check(monitors(hq) == [False] * 5, monitors(hq))
 
 
 def test_a_restore_and_a_wrong_clock():

@@ -12,7 +12,9 @@ import os
 import re
 import shlex
 import shutil
+import unittest.mock
 
+from checklist import steps_of
 from dated import Dated
 from federation import (BIN, CLEARED, HEARD, MENDED, Node, check, free_port_pair, main,
                         wait_until)
@@ -125,7 +127,6 @@ def test_terminal_guide():
         lu, fr = f.chapter("lu"), f.chapter("fr")
         f.in_sync()
         wait_for_state(fr, "ok")
-        fr.ctl("keys", "backup")
         f.write("members.csv", sample_spreadsheet())
         page.run("import members.csv", status=4)
         page.run("import members.csv --apply", status=4)
@@ -271,6 +272,65 @@ def test_tutorial():
             wait_until(lambda: "all is well" in hq.ctl("status")[1], HEARD, "HQ hears from fr")
 
 
+def follow(heading, number, node, paper=None):
+    """Type the lines of one step of the recovery guide.  The test's node stands in for the
+    service, so every command gets its directory."""
+    f = node.federation
+    blocks = steps_of(os.path.join(ROOT, RECOVERY_GUIDE), heading)[number].blocks
+    output = ""
+    for line in "".join(block.text for block in blocks).splitlines():
+        match [f.path(word) if word.endswith(".backup") else word for word in line.split()]:
+            case ["sudo", "apt", "install", _]:
+                pass
+            case ["sudo", "systemctl", "stop", "chapterd"]:
+                node.stop()
+            case ["sudo", "systemctl", *verb, "chapterd"] if verb[-1] in ("start", "--now"):
+                node.start()
+            case ["sudo", "chapterd", *words]:
+                f.daemon(*words, "--dir", node.dir, stdin=paper + "\n\n")
+            case ["sudo", "chapterctl", *words]:
+                output += node.ctl(*words)[1]
+            case _:
+                check(False, "an unknown command: " + line)
+    return output
+
+
+def lose_disk(node):
+    f = node.federation
+    f.hurry_until(lambda: node.ask("status")["node"]["held"]["current"], 700, "a held backup")
+    members = node.json("export", "--chapter", node.code)
+    node.kill()
+    shutil.rmtree(node.dir)
+    return members
+
+
+def restore_a_chapter(f, fr):
+    heading, paper = "Restore a chapter", fr.paper
+    members = lose_disk(fr)
+    with unittest.mock.patch.dict(os.environ, SUDO_UID="1234", SUDO_GID="1234"):
+        follow(heading, 1, f.hq)
+    check(os.stat(f.path("fr.backup")).st_uid == (os.geteuid() or 1234), "only root can mail it")
+    follow(heading, 2, fr, paper)
+    follow(heading, 3, fr)
+    wait_until(lambda: "recovering" not in follow(heading, 4, fr), HEARD, "fr has recovered")
+    check(fr.json("export", "--chapter", "fr") == members and members[0]["city"], members)
+    check(fr.paper == paper, "the paper is no longer valid")
+
+
+def restore_hq(f, fr):
+    heading, hq = "Restore HQ", f.hq
+    hq.add(name="Hanna Quist", email="hanna@example.org", phone="555 0100")
+    members = lose_disk(hq)
+    follow(heading, 1, fr)
+    follow(heading, 2, hq, f.recovery_key)
+    check("recovering" in follow(heading, 3, hq), "HQ waits for its recovery key")
+    wait_until(lambda: [peer["state"] for peer in hq.ask("status")["peers"]] == ["up"],
+               HEARD, "fr connects to the restored HQ")
+    follow(heading, 4, hq, f.recovery_key)
+    wait_until(lambda: "recovering" not in follow(heading, 5, hq), HEARD, "HQ has recovered")
+    check(hq.json("export", "--chapter", "hq") == members and members[0]["phone"], members)
+
+
 def test_recovery_guide():
     with Society() as f, f.page(RECOVERY_GUIDE, {"/srv": f.dir, **f.hq_address()}) as page:
         f.hq.answer_grace()
@@ -279,14 +339,10 @@ def test_recovery_guide():
         f.write("recovery-key.txt", f.recovery_key + "\n")
         fr.ctl("import", f.path("members.csv"), "--apply")
         f.in_sync()
-        f.write("backup-key.txt", fr.ctl("keys", "backup")[1])
-        fr.ctl("backup", f.path("fr.backup"))
-
-        fr.stop()
-        page.run("chapterd restore")
-        fr.start()
+        restore_a_chapter(f, fr)
         f.in_sync()
-        wait_for_state(fr, "ok")
+        restore_hq(f, fr)
+        f.in_sync()
 
         page.run("chapters rekey")
         fr.stop()
@@ -297,19 +353,6 @@ def test_recovery_guide():
         f.in_sync()
         wait_for_state(fr, "ok")
         page.run("members list")
-
-        f.hq.ctl("backup", f.path("hq.backup"))
-        f.hq.stop()
-        page.run("chapterd restore")
-        wait_for_state(f.hq.start(), "recovering")
-        page.run("status")
-        wait_until(lambda: [peer["state"] for peer in f.hq.ask("status")["peers"]] == ["up"],
-                   HEARD, "fr connects to the restored HQ")
-        f.hq.stop()
-        page.run("chapterd recover")
-        f.hq.start()
-        f.in_sync()
-        wait_for_state(f.hq, "ok")
 
         replace_a_secretary(f, page)
         page.run("keys rotate")
@@ -323,22 +366,21 @@ def replace_a_secretary(f, page):
     fr.ctl("members", "edit", zoe, "email=newer@example.org")
     f.in_sync()
     before = {x["id"]: (x["email"], x["city"]) for x in fr.json("export")}
-    old_key = fr.json("keys", "show")["backup_key"]
+    old_paper = fr.paper
     fr.stop()
     shutil.rmtree(fr.dir)
-    os.rename(f.path("backup-key.txt"), f.path("paper.txt"))
 
     page.run("chapterd join")
     fr.start().wait_roster()
     f.in_sync()
     wait_for_state(fr, "ok")
-    check(old_key and fr.json("keys", "show")["backup_key"] == old_key, "the old key comes back")
-    page.run("fr-new.backup")
+    page.run("import members.csv")
+    fr.ctl("backup", f.path("fr-new.backup"))
     check({x["id"]: (x["email"], x.get("city")) for x in fr.json("export")} == before,
           "the import brings back the cities, and keeps the newer address")
-    for key, code in (("paper.txt", 1), ("backup-key.txt", 0)):
+    for key, code in ((old_paper, 1), (fr.paper, 0)):
         restored = f.daemon("restore", f.path("fr-new.backup"), "--dir", f.path("trial"),
-                            "--identity", f.path(key), check=False)
+                            "--identity", "-", stdin=key, check=False)
         check(restored[0] == code, "only the new key opens the backup: %s" % (restored,))
     f.in_sync()
 

@@ -3,6 +3,7 @@
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/finding.h"
+#include "daemon/control/diagnosis/held.h"
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/today.h"
@@ -62,6 +63,11 @@ void backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE],
     char span[SPAN_SIZE];
     uint64_t age_s;
 
+    if (held_is_overdue(node) && !auto_backup_keeps_failing(node)) {
+        (void)snprintf(out_remedy, BACKUPS_TEXT_SIZE, "%s",
+                       held_describe_overdue(node, out_text, BACKUPS_TEXT_SIZE));
+        return;
+    }
     out_remedy[0] = '\0';
     if (auto_backup_keeps_failing(node))
         describe_failure(node, out_text, out_remedy);
@@ -95,7 +101,7 @@ void backups_write(struct node *node, struct mp_writer *writer)
 
     const size_t map = mp_map_begin(writer);
     value_write_key_uint_if(writer, "age_seconds", is_dated, age_s);
-    mp_write_key_bool(writer, "due", auto_backup_keeps_failing(node));
+    mp_write_key_bool(writer, "due", held_is_overdue(node) || auto_backup_keeps_failing(node));
     if (auto_backup_has_failed(node)) {
         mp_write_text(writer, "failure");
         write_failure(node, writer);

@@ -133,17 +133,28 @@ static struct cause cause_of(const struct node *node)
                            "connect or upgrade that node, or " COPY_REMEDY };
 }
 
+const char *held_describe_overdue(struct node *node, char *out_text, size_t size)
+{
+    const struct cause cause = cause_of(node);
+    char date[DATE_TEXT_SIZE];
+
+    (void)snprintf(out_text, size, "no other machine has a backup of the changes since %s. %s",
+                   date_of(node->held->stored.unheld_s, date), cause.text);
+    return cause.remedy;
+}
+
 void held_add_alarms(struct node *node, struct listing *alarms)
 {
-    char date[DATE_TEXT_SIZE];
+    char date[DATE_TEXT_SIZE], text[256];
 
     if (!held_is_overdue(node))
         return;
-    const struct cause cause = cause_of(node);
+    const char *remedy = held_describe_overdue(node, text, sizeof text);
 
-    date_of(node->held->stored.unheld_s, date);
-    alarm_add(alarms, ALARM("backup-unheld", .cause = cause.word, .date = date), cause.remedy,
-              "no other machine has a backup of the changes since %s. %s", date, cause.text);
+    alarm_add(alarms,
+              ALARM("backup-unheld", .cause = cause_of(node).word,
+                    .date = date_of(node->held->stored.unheld_s, date)),
+              remedy, "%s", text);
 }
 
 static void add_earlier(struct listing *notices, const char *owner, const char *holder,

@@ -9,6 +9,8 @@ struct node;
 
 /* Check whether changes have waited a day for another machine. */
 bool held_is_overdue(struct node *node);
+/* Say since when and why, if held_is_overdue().  Return the remedy. */
+const char *held_describe_overdue(struct node *node, char *out_text, size_t size);
 /* Write {current, holders, unheld}. */
 void held_write_status(struct node *node, struct mp_writer *writer);
 void held_add_alarms(struct node *node, struct listing *alarms);
