@@ -115,17 +115,6 @@ bool confirm_drop_earlier(struct session *session, const char *code)
            confirm_ask(session_options(session), subject, "Delete the earlier backup?");
 }
 
-bool confirm_decline(struct session *session)
-{
-    json_auto_t *held = held_of(session, "hq");
-
-    return held == NULL ||
-           confirm_ask(session_options(session),
-                       "This chapter holds HQ's backup, and declining deletes it here. If HQ "
-                       "has lost its disk, first run chapterctl chapters backup hq FILE.",
-                       "Decline to hold HQ's backup?");
-}
-
 bool confirm_revoke(struct session *session, const char *code)
 {
     const struct options *options = session_options(session);

@@ -18,7 +18,6 @@ bool confirm_ask(const struct options *options, const char *subject, const char 
 bool confirm_revoke(struct session *session, const char *code);
 bool confirm_dissolve(struct session *session, const char *subject);
 bool confirm_drop_earlier(struct session *session, const char *code);
-bool confirm_decline(struct session *session);
 /* If this node holds backups of the chapter, add to text that they will be deleted, and how to
  * save them first. */
 void confirm_add_held(const struct session *session, const char *code, char *text, size_t size);

@@ -71,7 +71,6 @@ def check_holder(fr):
         _, data = browser.download(lambda: browser.press("Download this backup"))
         check(data.startswith(HELD) and len(data) == file_of(fr, "hq")["bytes"], "HQ's file")
         browser.press("Decline to hold it")
-        browser.press("Decline to hold it", "dialog button")
         browser.sees("#holding", "has declined")
         check(fr.ask("held.list")["declines"], "the choice is not saved")
         browser.press("Agree to hold it")

@@ -98,8 +98,6 @@ static enum exit_code decline(struct session *session, bool declines)
 {
     json_auto_t *args = json_pack("{s:b}", "decline", declines);
 
-    if (declines && !confirm_decline(session))
-        return EXIT_FAILED;
     return change(session, "held.decline", args,
                   declines ? "this chapter declines to hold HQ's backup"
                            : "this chapter holds HQ's backup if HQ chooses it");

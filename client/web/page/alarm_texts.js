@@ -72,6 +72,14 @@ const backupCauses = {
     "interrupted": _("The membership service stopped during the backup."),
 };
 
+/* Why no other machine holds the backup.  Settings explains a holder's refusal. */
+const unheldCauses = {
+    "offline": _("Keep it online until Settings says that the backup is up to date."),
+    "same-machine": _("The backup is held only on this same computer. Download a backup and keep it elsewhere, and tell your administrator."),
+    "no-holder": _("No other computer can hold the backup yet. Download a backup and keep it elsewhere, and tell your administrator."),
+    "unwritten": _("The backup cannot be written. Ask your administrator to check the disk."),
+};
+
 /* Somebody should look at these.  They are shown on the status page only. */
 const reminders = {
     "recovery-waits": _("The recovery cannot continue yet. If this lasts, tell your administrator."),
@@ -111,12 +119,17 @@ const reminders = {
     "live-copy": _("This installation was copied while it was running, so phone numbers and notes may be wrong or missing. Check them, and make a backup."),
     "audit-unfinished": _("The search for members who are counted twice or not at all has not finished. Look again in a minute."),
     "backup-stuck": _("A backup has been running for over an hour, and erasures are waiting for it. Ask your administrator to check the backup disk."),
-    "backup-unheld": _("For over a day, no other computer has received a backup of your changes. They would be lost with this computer. Keep it online, or download a backup and keep that elsewhere."),
+    "backup-unheld": (count, day, cause) => [
+        _("No other computer has a backup of your changes since {date}. They would be lost with this computer."),
+        unheldCauses[cause] ?? _("Settings shows why."),
+    ].join(" "),
     "backup-failed": (count, day, cause) => [
         day ? _("Automatic backups have been failing since {date}.") : _("The last automatic backup failed."),
         backupCauses[cause], _("Tell your administrator."),
     ].filter(Boolean).join(" "),
-    "backup-earlier": _("{name}: an earlier backup of {date} has been set aside for 14 days, after a recovery or a new paper key. It may have phone numbers and notes that the newer one lacks. Erasures wait until it is deleted."),
+    "backup-earlier": (count, day, cause) => cause === "own"
+        ? _("An earlier backup of yours, from {date}, has been set aside for 14 days. If phone numbers or notes are missing here, ask its holder for it. Erasures wait until it is deleted.")
+        : _("{name}: an earlier backup of {date} has been set aside for 14 days, after a recovery or a new paper key. It may have phone numbers and notes that the newer one lacks. Erasures wait until it is deleted."),
     "approval-waiting": (count) => n_("{count} chapter is waiting for your approval to join.",
                                       "{count} chapters are waiting for your approval to join.", count),
     "applicants-in-review": (count) => n_("{count} applicant may already be your member. Check whether this is the same person.",

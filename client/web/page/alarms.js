@@ -35,6 +35,9 @@ const links = [
 const drawChapterLink = ({ code, values }) => /^chapter-(?!syncing|ahead)/.test(code) && values?.chapter &&
     [" ", el("a", { href: `#/chapter/${values.chapter}` }, _("Show officers"))];
 
+const drawHeldLink = ({ code, values }) => code === "backup-earlier" && values?.cause === "held" &&
+    [" ", el("a", { href: `#/chapter/${values.chapter}` }, _("Show the backup"))];
+
 function drawLink(code) {
     const [, href, text] = links.find(([codes]) => codes.includes(code)) ?? [];
 
@@ -74,7 +77,7 @@ export function problemsOf(alarms) {
 
         if (!isEffect && (problem.lines.length === 0 || alarm.values?.name || alarm.values?.date)) {
             problem.lines.push([sayAlarm(text, alarm), problem.lines.length === 0 && drawLink(alarm.code),
-                                drawMemberLink(alarm.values?.member), drawChapterLink(alarm)]);
+                                drawMemberLink(alarm.values?.member), drawChapterLink(alarm), drawHeldLink(alarm)]);
         }
         problem.details.push(...[alarm.text, alarm.remedy].filter(Boolean));
     }

@@ -27,7 +27,7 @@ const dropEarlier = ({ chapter, earlier }, name) => openDialog({
 });
 
 /* Draw an entry of "held.list".  redraw() is called after a change. */
-export function drawHeldFile(file, name, page, redraw) {
+function drawHeldFile(file, name, page, redraw) {
     const { chapter, earlier } = file;
 
     return [
@@ -44,7 +44,7 @@ export function drawHeldFile(file, name, page, redraw) {
             : _("If the chapter loses its computer, send it this file. Only its paper key opens the file, and you never need that key."))];
 }
 
-export const sayHqHolders = ({ hq_holders: codes }, nameOf) => codes.length === 0
+const sayHqHolders = ({ hq_holders: codes }, nameOf) => codes.length === 0
     ? _("No chapter holds the backup of headquarters yet.")
     : fill(_("The backup of headquarters is held by {names}."), { names: listOf(codes.map(nameOf)) });
 
@@ -58,28 +58,25 @@ export function drawHeldSection(held, { chapter, name }, nameOf, page, redraw) {
         note && el("p", {}, note), file && drawHeldFile(file, name, page, redraw));
 }
 
-const decline = (holdsFile) => openDialog({
-    title: _("Decline to hold the backup of headquarters?"), confirm: _("Decline to hold it"), danger: holdsFile,
-    run: () => ask("held.decline", { decline: true }),
-    content: [
-        el("p", {}, _("Headquarters then chooses another chapter, if there is one. Your own backup is not affected.")),
-        holdsFile && el("p", {}, el("strong", {},
-            _("The file is deleted from this computer. If headquarters has lost its computer, download the file first.")))],
-});
+function sayCost({ declines, files }) {
+    const size = files.reduce((sum, file) => sum + (file.bytes ?? 0), 0);
 
-function sayCost(held, file, isHolder) {
-    const size = file?.bytes ?? held.hq_bytes;
+    if (declines) {
+        return size === 0 ? _("Your chapter has declined to hold it.")
+            : _("Your chapter has declined to hold it. The file stays here until headquarters has answered.");
+    }
+    return size === 0
+        ? _("Holding it takes disk space and internet traffic every day. You can decline, for example if you pay for traffic.")
+        : fill(_("Holding it takes {size} on this computer, and up to about {size} of internet traffic a day. You can decline, for example if you pay for traffic."),
+               { size: bytes(size) });
+}
 
-    if (held.declines) {
-        return _("Your chapter has declined to hold it.");
-    }
-    if (!size) {
-        return _("Holding it takes disk space and internet traffic every day. You can decline, for example if you pay for traffic.");
-    }
-    return fill(isHolder
-        ? _("Holding it takes {size} on this computer, and up to about {size} of internet traffic a day. You can decline, for example if you pay for traffic.")
-        : _("If your chapter is chosen, that takes {size} on this computer, and up to about {size} of internet traffic a day. You can decline, for example if you pay for traffic."),
-    { size: bytes(size) });
+/* HQ passes on the files of chapters that would be lost together with it. */
+function drawPassedOn({ files }, nameOf) {
+    const codes = files.map(({ chapter }) => chapter).filter((code) => code !== "hq");
+
+    return codes.length > 0 && el("p", {}, _("This computer also holds the backups of these chapters, which share a computer with headquarters:"),
+        codes.map((code, at) => [at === 0 ? " " : ", ", el("a", { href: `#/chapter/${code}` }, el("bdi", {}, nameOf(code)))]));
 }
 
 /* Draw the section of a chapter's settings. */
@@ -97,8 +94,8 @@ export async function drawHolding(place, page) {
     replace(place, el("div", { class: "card" },
         el("h3", {}, sayHqHolders(held, nameOf)),
         file && drawHeldFile(file, nameOf("hq"), page, redraw),
-        el("p", {}, sayCost(held, file, Boolean(file) || held.hq_holders.includes(page.chapter))),
-        !page.readOnly && el("div", { class: "tools" }, held.declines
-            ? action(_("Agree to hold it"), () => ask("held.decline", { decline: false }).then(redraw))
-            : dialogButton(_("Decline to hold it"), () => decline(Boolean(file)).then(redraw)))));
+        drawPassedOn(held, nameOf),
+        el("p", {}, sayCost(held)),
+        !page.readOnly && el("div", { class: "tools" }, action(held.declines ? _("Agree to hold it") : _("Decline to hold it"),
+            () => ask("held.decline", { decline: !held.declines }).then(redraw)))));
 }

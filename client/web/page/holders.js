@@ -12,7 +12,7 @@ const refusals = {
 };
 
 /* Draw the verdict in a few words. */
-export function markHeld({ current, holders, unheld } = { holders: [] }) {
+export function markHeld({ current, holders, unheld }) {
     const filled = holders.filter((holder) => holder.time !== null);
 
     if (filled.length === 0) {
@@ -33,7 +33,7 @@ function sayHolder({ time: made, age_seconds: seconds, elsewhere }, name) {
                 { name, when: seconds === null ? time(made) : age(seconds) });
 }
 
-export function drawHolders({ holders } = { holders: [] }, nameOf, page) {
+export function drawHolders({ holders }, nameOf, page) {
     if (holders.length === 0) {
         return el("p", {}, page.isHq ? _("Up to three chapters hold an encrypted backup of headquarters. No chapter can do so yet.")
             : _("Headquarters holds an encrypted backup of your chapter once it has connected."));
