@@ -89,14 +89,15 @@ void confirm_add_held(const struct session *session, const char *code, char *tex
     json_auto_t *held = held_of(session, code);
 
     if (json_text(held, "time")[0] != '\0')
-        text_add(text, size,
-                 " The backup that HQ holds for %s is deleted, and may be the only copy of its "
-                 "phone numbers and notes. To save it first, run chapterctl chapters backup %s "
-                 "FILE.",
-                 code, code);
+        text_add(
+            text, size,
+            " The backup that HQ holds for %s will be deleted, and may be the only copy of its "
+            "phone numbers and notes. To save it first, run chapterctl chapters backup %s "
+            "FILE.",
+            code, code);
     if (json_is_object(json_object_get(held, "earlier")))
         text_add(text, size,
-                 " The earlier backup of %s is deleted. To save it first, run chapterctl "
+                 " The earlier backup of %s will be deleted. To save it first, run chapterctl "
                  "chapters backup %s FILE --earlier.",
                  code, code);
 }

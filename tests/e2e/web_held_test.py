@@ -44,11 +44,15 @@ def check_hq(f, fr, saved):
         check(data.startswith(HELD) and data == saved, "the page gives another file")
         fr.ctl("keys", "backup", "--replace")
         f.hurry_until(lambda: file_of(f.hq, "fr")["earlier"], 2 * MENDED, "an earlier file")
+        member = fr.json("members", "list", "--chapter", "fr")[0]["id"]
+        f.hurry_until(lambda: fr.ask("members.erase", id=member)["held"], MENDED, "an erasure")
+        check("14 days" in fr.ctl("members", "erase", member, check=False)[1], "it does not say why")
         _, data = browser.download(lambda: browser.press("Download the earlier backup"))
         check(data == saved, "the earlier file has changed")
         browser.fits("held")
         browser.press("Dissolve", "main button")
-        browser.sees("dialog .held-warning button", "Download the earlier backup")
+        browser.download(lambda: browser.press("Download the earlier backup", "dialog button"))
+        browser.sees("dialog [role=status]", "was downloaded")
         browser.press("Cancel", "dialog button")
         browser.press("Delete", "#held button")
         browser.press("Delete", "dialog button")
@@ -67,7 +71,7 @@ def check_holder(fr):
     with browser_of(fr) as browser:
         browser.press("Settings")
         browser.sees("#backup", "only on this computer")
-        browser.sees("#holding", "kB of internet traffic a day")
+        browser.sees("#holding", "kB on this computer, and up to about 5 MB")
         _, data = browser.download(lambda: browser.press("Download this backup"))
         check(data.startswith(HELD) and len(data) == file_of(fr, "hq")["bytes"], "HQ's file")
         browser.press("Decline to hold it")
@@ -75,6 +79,11 @@ def check_holder(fr):
         check(fr.ask("held.list")["declines"], "the choice is not saved")
         browser.press("Agree to hold it")
         browser.sees("#holding button", "Decline to hold it")
+        browser.speak("fr")
+        browser.open("status")
+        browser.sees(".sync-facts", "que sur cet ordinateur")
+        browser.fits("held-status")
+        browser.speak("en")
 
 
 def test_held_backups_are_handed_out():
@@ -88,7 +97,7 @@ def test_held_backups_are_handed_out():
         check_reader(fr)
         check_holder(fr)
         f.hq.start()
-        check("is deleted" in f.hq.ctl("chapters", "revoke", "fr")[2], "revoking does not warn")
+        check("will be deleted" in f.hq.ctl("chapters", "revoke", "fr")[2], "revoking does not warn")
 
 
 if __name__ == "__main__":

@@ -65,12 +65,10 @@ static void print_report(const struct options *options, const json_t *report, co
     if (!done)
         print_line("  %-14s %s", "pending", json_text(report, "waits_for"));
     if (!done && json_flag(report, "held"))
-        print_advice(
-            "", "A backup that another node holds still has this person, and is replaced by "
-                "itself. "
-                "That can take up to a day in a large federation. An earlier backup stays for "
-                "14 days, "
-                "unless its holder runs chapterctl chapters backup CHAPTER --drop-earlier.");
+        print_line("The held backup is replaced by itself, within a day in a large federation. "
+                   "An earlier "
+                   "backup stays for 14 days, unless its holder deletes it (chapters backup "
+                   "--drop-earlier).");
     print_remains(report, true, "Still in chapterd:");
     print_remains(report, false, "Outside chapterd:");
     if (!done && (!is_cut_off(report) || !is_purged_here(report)))

@@ -67,7 +67,7 @@ void held_line_print(const json_t *held)
     else if (chosen[0] != '\0')
         text_add(line, sizeof line, "not held yet; waiting to be sent to %s", chosen);
     else
-        text_add(line, sizeof line, "not held yet; no other node can hold it");
+        text_add(line, sizeof line, "not held yet; no holder is available");
     JSON_FOR_EACH (holder, holders)
         if (json_text(holder, "refusal")[0] != '\0')
             text_add(line, sizeof line, "; %s refuses it, because %s",

@@ -84,12 +84,17 @@ function drawPreview(preview, nodes) {
     ].filter(Boolean).map((text) => el("li", {}, text)));
 }
 
-/* Draw the warning about the chapter's entry in "held.list", if it has one. */
-const drawHeldWarning = (file) => file && el("div", { class: "held-warning" },
-    el("p", {}, warning(_("The backup that headquarters holds for this chapter is deleted.")), " ",
-       _("It may be the only copy of phone numbers and notes. To keep it, download it first.")),
-    el("div", { class: "tools" }, file.time && downloadButton(_("Download this backup"), file.chapter),
-       file.earlier && downloadButton(_("Download the earlier backup"), file.chapter, true)));
+/* Draw the warning about the chapter's entry in "held.list".  A message would be hidden behind the dialog. */
+function drawHeldWarning({ chapter, time, earlier }) {
+    const outcome = el("div", { role: "status" });
+    const tell = (content) => replace(outcome, content);
+
+    return el("div", { class: "held-warning" },
+        el("p", {}, warning(_("The backup that headquarters holds for this chapter will be deleted.")), " ",
+           _("It may be the only copy of phone numbers and notes. To keep it, download it first.")),
+        el("div", { class: "tools" }, time && downloadButton(chapter, false, tell), earlier && downloadButton(chapter, true, tell)),
+        outcome);
+}
 
 /* choices are the [value, text] of the places where the members can go. */
 async function confirmDissolution(chapter, nodes, { title, confirm, choices }) {
@@ -136,7 +141,7 @@ async function confirmDissolution(chapter, nodes, { title, confirm, choices }) {
         field("to", _("Where do the members go?"), { required: true, onchange: (event) => choose(event.target.value) },
               choices.length === 1 ? choices : [["", ""], ...choices]),
         effects,
-        drawHeldWarning(held),
+        held && drawHeldWarning(held),
         field("code", fill(_("To confirm, type the chapter's code: {code}"), { code }),
               { required: true, autocapitalize: "none", spellcheck: "false" })] });
 }

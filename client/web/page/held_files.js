@@ -4,18 +4,21 @@ import { openDialog } from "./dialog.js";
 import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace } from "./dom.js";
 import { _, bytes, listOf, time } from "./language.js";
-import { action, say } from "./message.js";
+import { action, say, trouble } from "./message.js";
 import { ask, chapterNames, downloadBackup } from "./server.js";
+
+const SMALL_FILE_TRAFFIC = 5e6; /* bytes a day: a small file may be sent many times (daemon/core/held_pace.h) */
 
 export const fileOf = (held, code) => held.files.find(({ chapter }) => chapter === code);
 
 const row = (text, ...tools) => el("li", {}, el("div", {}, text), tools);
 
-/* Draw a button that downloads a held file. */
-export const downloadButton = (text, chapter, earlier = false) => action(text, async () => {
-    await downloadBackup("held.download", { chapter, earlier });
-    say(_("The backup was downloaded. It is encrypted, so you can send it by e-mail."));
-});
+/* Draw a button that downloads a held file.  tell() shows the outcome. */
+export const downloadButton = (chapter, earlier, tell = say) => action(
+    earlier ? _("Download the earlier backup") : _("Download this backup"),
+    () => downloadBackup("held.download", { chapter, earlier }).then(
+        () => tell(_("The backup was downloaded. It is encrypted, so you can send it by e-mail.")),
+        (error) => tell(trouble(error))));
 
 const dropEarlier = ({ chapter, earlier }, name) => openDialog({
     title: _("Delete the earlier backup?"), confirm: _("Delete"), danger: true,
@@ -33,11 +36,11 @@ function drawHeldFile(file, name, page, redraw) {
     return [
         el("ul", { class: "pasts" },
            file.time && row(el("span", {}, fill(_("Backup of {time} ({size})"), { time: time(file.time), size: bytes(file.bytes) })),
-                            !page.readOnly && downloadButton(_("Download this backup"), chapter)),
+                            !page.readOnly && downloadButton(chapter, false)),
            earlier && row([el("span", {}, fill(_("Earlier backup of {time} ({size})"), { time: time(earlier.time), size: bytes(earlier.bytes) })),
                            el("span", { class: "hint" },
                               fill(_("From before a recovery or a new paper key. It is kept until {time}."), { time: time(earlier.until) }))],
-                          !page.readOnly && [downloadButton(_("Download the earlier backup"), chapter, true),
+                          !page.readOnly && [downloadButton(chapter, true),
                                              dialogButton(_("Delete"), () => dropEarlier(file, name).then(redraw), "danger")])),
         el("p", { class: "hint" }, chapter === "hq"
             ? _("If headquarters loses its computer, send it this file. Only its recovery key opens the file, and you never need that key.")
@@ -67,8 +70,8 @@ function sayCost({ declines, files }) {
     }
     return size === 0
         ? _("Holding it takes disk space and internet traffic every day. You can decline, for example if you pay for traffic.")
-        : fill(_("Holding it takes {size} on this computer, and up to about {size} of internet traffic a day. You can decline, for example if you pay for traffic."),
-               { size: bytes(size) });
+        : fill(_("Holding it takes {size} on this computer, and up to about {traffic} of internet traffic a day. You can decline, for example if you pay for traffic."),
+               { size: bytes(size), traffic: bytes(Math.max(size, SMALL_FILE_TRAFFIC)) });
 }
 
 /* HQ passes on the files of chapters that would be lost together with it. */
