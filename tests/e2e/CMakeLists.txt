@@ -132,7 +132,7 @@ add_e2e_program(skip_example PkgConfig::CMOCKA)
 
 # The tests load these libraries with LD_PRELOAD.  They are built without sanitizers, because they
 # are called before the sanitizers' runtime has started.
-foreach(name clocks meddle names strike)
+foreach(name clocks machine meddle names strike)
     add_library(${name} MODULE ${name}.c)
     set_target_properties(${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
     target_compile_options(${name} PRIVATE -fno-sanitize=all)

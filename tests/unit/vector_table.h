@@ -358,3 +358,30 @@ FORM(
     "# The second of the three on the roll of tally.hex: what stands in the line as base64url.",
     make_roll_line, check_roll_line,
     LABELS("line", "date", "code", "number", "kind", "token", "path", "hash", "hash"))
+
+FORM("held-offer", "wire",
+     "# 29, held offer: fr's seventh file, purged up to sequence number 5.", make_held_offer,
+     check_message,
+     LABELS("message", "type: held offer", "label", "owner", "epoch", "serial", "resumed",
+            "made", "key", "size of the base", "hash of the base", "size of the difference",
+            "hash of the difference", "purged"))
+
+FORM("held-want", "wire", "# 30, held want: the end of that file's difference.", make_held_want,
+     check_message, LABELS("message", "type: held want", "owner", "hash", "offset"))
+
+FORM("held-piece", "wire", "# 31, held piece: the answer.", make_held_piece, check_message,
+     LABELS("message", "type: held piece", "owner", "hash", "offset", "bytes"))
+
+FORM("held-receipt", "wire", "# 32, held receipt: HQ has a file of fr, and no earlier one.",
+     make_held_receipt, check_message,
+     LABELS("message", "type: held receipt", "owner", "outcome", "hash of the label", "made",
+            "passed on", "earlier"))
+
+FORM("held-standby", "wire", "# 33, standby: a chapter is willing to hold HQ's file.",
+     make_held_standby, check_message, LABELS("message", "type: standby", "machine", "willing"))
+
+FORM("held-holders", "wire",
+     "# 34, holders: de and fr hold HQ's file, and that of its guest lu.", make_held_holders,
+     check_message,
+     LABELS("message", "type: holders", "same machine", "holders", "code", "code", "guests",
+            "code", "epoch", "serial", "resumed"))

@@ -6,6 +6,7 @@
 #include "tests/unit/vector_days.h"
 #include "tests/unit/vector_forms.h"
 #include "tests/unit/vector_governance.h"
+#include "tests/unit/vector_held.h"
 
 #include <dirent.h>
 #include <errno.h>
