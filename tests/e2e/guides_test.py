@@ -312,7 +312,7 @@ def restore_a_chapter(f, fr):
     check(os.stat(f.path("fr.backup")).st_uid == (os.geteuid() or 1234), "only root can mail it")
     follow(heading, 2, fr, paper)
     follow(heading, 3, fr)
-    wait_until(lambda: "recovering" not in follow(heading, 4, fr), HEARD, "fr has recovered")
+    f.hurry_until(lambda: "recovering" not in follow(heading, 4, fr), HEARD, "fr has recovered")
     check(fr.json("export", "--chapter", "fr") == members and members[0]["city"], members)
     check(fr.paper == paper, "the paper is no longer valid")
 
