@@ -418,8 +418,8 @@ static enum status find_backups(const struct remains_search *search)
         .kind = "backup",
         .chapter = search->here.chapter,
         .remedy =
-            "When the erasure is done, make a new backup and delete the older one. chapterd "
-            "deletes its own auto-* files with its next automatic backup, within a day."
+            "When the erasure is done, delete the backup. chapterd deletes its own auto-* "
+            "files with its next automatic backup, within a day."
     };
     char key[META_NAME_SIZE] = "";
     char date[DATE_TEXT_SIZE];

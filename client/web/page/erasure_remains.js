@@ -27,7 +27,7 @@ const texts = {
     database_copy: _("Dumps and logs of an external database may hold the person. Tell its administrator."),
     roll: _("The person was on the voter roll of {date}. Delete them from every export of that roll, including the election service's copy."),
     import: _("The file {file}, imported on {date}, may hold the person. Delete their row from it, and from its file of rows with errors."),
-    backup: _("The backup {file} of {date} may hold the person. When the erasure is done, make a new backup and delete this one."),
+    backup: _("The backup {file} of {date} may hold the person. Delete it when the erasure is done."),
     files: _("{chapter} may have the person in its own files and backups. Ask that chapter to delete them."),
 };
 
@@ -37,7 +37,7 @@ const generalTexts = {
     later_chapter: _("The person moved to another chapter, which may still have their data. Ask that chapter to erase them too."),
     roll: _("The person was on a voter roll. Delete them from every export of that roll."),
     import: _("Imported files that are not named here may hold the person. Delete their row from each one."),
-    backup: _("More backups may hold the person. When the erasure is done, make a new backup and delete the older ones."),
+    backup: _("More backups may hold the person. Delete them when the erasure is done."),
     files: _("Delete the person from your spreadsheets and exports, and replace older backups. Ask headquarters and the other chapters to do the same."),
 };
 
