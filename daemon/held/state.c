@@ -27,7 +27,8 @@
 #define NUMBERS(X)                                                                             \
     X(version.epoch)                                                                           \
     X(version.serial)                                                                          \
-    X(version.resumed) X(contents) X(keys) X(waiting_s) X(unheld_s) X(pace.differences.used)   \
+    X(version.resumed)                                                                         \
+    X(contents) X(keys) X(waiting_s) X(unheld_s) X(pace.differences.used)                      \
         X(pace.differences.at_ms) X(pace.bases.used) X(pace.bases.at_ms) X(pace.base_s)        \
             X(holding_s)
 #define STORED_COUNT (13 + 4)
@@ -199,8 +200,9 @@ void held_state_done(struct node *node)
 bool held_is_sound(const struct node *node)
 {
     return signing_sound(node) && !signing_awaits_peers(node) && !signing_waits(node) &&
-           signing_own_key_in_force(node) && !signing_is_forked(node) &&
-           standing_of(node) == STANDING_ENROLLED && feeds_own_mark(node)->seq != 0;
+           !node->turn->damage.is_local && signing_own_key_in_force(node) &&
+           !signing_is_forked(node) && standing_of(node) == STANDING_ENROLLED &&
+           feeds_own_mark(node)->seq != 0;
 }
 
 bool held_is_elsewhere(const struct held_holder *holder)

@@ -95,7 +95,7 @@ bool held_state_is_stored(const struct node *node, struct store_txn *txn);
 struct held_owner *held_find_owner(const struct node *node, const char *code);
 struct held_owner *held_make_owner(struct node *node, const char *code);
 struct held_owner *held_own(const struct node *node);
-/* Check whether this node may send a file.  A recovering one may lack something. */
+/* Check whether this node may send a file.  A recovering or damaged one may lack something. */
 bool held_is_sound(const struct node *node);
 /* Check whether the holder's file is on another machine than this node. */
 bool held_is_elsewhere(const struct held_holder *holder);

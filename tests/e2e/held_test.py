@@ -5,14 +5,13 @@ import glob
 import hashlib
 import os
 import random
-import re
 import shutil
 
 import msgpack
 
 import restores
 from federation import CLEARED, HEARD, MENDED, check, main
-from machines import Machines
+from machines import Machines, written
 from peer import Peer, pack
 from restores import alarm
 from support import equal, write
@@ -23,7 +22,7 @@ AT_REST, DAMAGED, NOT_NOW, NO_SPACE, TOO_LARGE = 0, 2, 3, 4, 5
 
 
 def add(node, name, **fields):
-    return node.add(name=name, email=name.lower().replace(" ", ".") + "@example.org", **fields)["id"]
+    return node.add(name=name, email=name.split()[0].lower() + "@example.org", **fields)["id"]
 
 
 def held(node):
@@ -34,11 +33,8 @@ def files(node):
     return {file["chapter"]: file for file in node.ask("held.list")["files"]}
 
 
-def written(node):
-    """List the files that the node has made, as (is a base, bytes)."""
-    with open(node.log) as log:
-        return [(kind == "1", int(size))
-                for kind, size in re.findall(r"event=held_written base=(\d) bytes=(\d+)", log.read())]
+def refusal(node, code):
+    return node.ctl("chapters", "backup", code, node.dir + ".refused", check=False)[2]
 
 
 def restore(node, path):
@@ -61,7 +57,7 @@ def test_a_lost_laptop():
     with Machines() as f:
         fr = f.join("fr", listen=False)
         dice = random.Random(1)
-        fr.apply([{"op": "put", "fields": {"name": "Member %x" % dice.getrandbits(40), "notes": NOTE,
+        fr.apply([{"op": "put", "fields": {"name": "M %x" % dice.getrandbits(40), "notes": NOTE,
                                            "email": "%x@example.org" % dice.getrandbits(40)}}
                   for _ in range(330)])
         odile = add(fr, "Odile Quennevat", phone="+33 6 39 98 00 01")
@@ -92,7 +88,7 @@ def test_a_lost_laptop():
         part = max(glob.glob(f.hq.dir + "/held/fr/*"), key=os.path.getsize)
         with open(part, "r+b") as file:
             file.write(b"rot")
-        check("damaged" in f.hq.ctl("chapters", "backup", "fr", f.dir + "/rot", check=False)[2], "rot")
+        check("damaged" in refusal(f.hq, "fr"), "a damaged file is not handed out")
         f.hurry_until(lambda: "fr" in files(f.hq), HEARD, "the file is sent again")
 
         path = f.fetch(f.hq, "fr")
@@ -105,7 +101,7 @@ def test_a_lost_laptop():
             check(code == 1 and words in error and not os.path.exists(f.dir + "/new"), error)
         restore(fr, path)
         equal(fr.json("members", "show", odile)["phone"], "+33 6 39 98 00 02")
-        check("+33 6 39 98 00 01" in fr.ctl("--json", "members", "history", odile)[1], "the history")
+        check("+33 6 39 98 00 01" in fr.ctl("--json", "members", "history", odile)[1], "history")
         equal([token["name"] for token in fr.ask("web.token_list")["tokens"]], ["website"])
         f.agree()
         f.all_held()
@@ -136,8 +132,7 @@ def test_a_lost_hq():
         check(alarm(fr, "holds-hq-backup"), "a holder is told")
         lu = f.join("lu")
         holders_are("de", "fr", "lu")
-        check("de (Chapter de), fr" in be.ctl("chapters", "backup", "hq", f.dir + "/x", check=False)[2],
-              "another node names the holders")
+        check("de (Chapter de), fr" in refusal(be, "hq"), "another node names the holders")
         de.ctl("chapters", "backup", "hq", "--decline")
         holders_are("be", "fr", "lu")
         de.ctl("chapters", "backup", "hq", "--accept")
@@ -178,20 +173,22 @@ def test_a_worse_file_never_replaces_a_better_one():
         restores.save(fr, "rollback")
         edit("a better note")
         restores.go_back(fr, "rollback")
-        f.hurry_until(lambda: alarm(fr, "backup-earlier") and alarm(f.hq, "backup-earlier"), 2 * HEARD,
-                      "both nodes name the earlier file")
+        f.hurry_until(lambda: alarm(fr, "backup-earlier") and alarm(f.hq, "backup-earlier"),
+                      2 * HEARD, "both nodes name the earlier file")
         check(b"a better note" in f.opened(f.hq, "fr", "--earlier"), "the file is set aside")
 
         edit("the newest note")
         restore(fr, f.dir + "/old.backup")
-        f.hurry_until(lambda: held(fr)["holders"][0]["refusal"] == "has-earlier", 2 * HEARD, "refusal")
+        f.hurry_until(lambda: held(fr)["holders"][0]["refusal"] == "has-earlier", 2 * HEARD,
+                      "the refusal")
         check(b"the newest note" in f.opened(f.hq, "fr"), "a second worse file is refused")
         f.hq.ctl("chapters", "backup", "fr", "--drop-earlier")
         f.all_held(fr)
         check(b"the newest note" in f.opened(f.hq, "fr", "--earlier"), "it is set aside in turn")
 
         report = erase(fr, gaspard)
-        f.hurry_until(lambda: report()["missing"] == ["hq"] and report()["held"], CLEARED, "the erasure waits")
+        f.hurry_until(lambda: report()["missing"] == ["hq"] and report()["held"], CLEARED,
+                      "the erasure waits")
         f.hurry_to(f.now() + 5)
         check(not report()["done"] and "held backup" in report()["waits_for"], str(report()))
         f.pass_to("2031-07-04 13:00")
@@ -201,10 +198,9 @@ def test_a_worse_file_never_replaces_a_better_one():
         for _ in range(2):
             fr.ctl("keys", "backup", "--replace")
             f.all_held(fr)
-        f.daemon("restore", f.fetch(f.hq, "fr", "--earlier"), "--dir", f.dir + "/first", "--identity", "-",
-                 stdin=fr.paper)
-        f.daemon("restore", f.fetch(f.hq, "fr"), "--dir", f.dir + "/third", "--identity", "-",
-                 stdin=f.papers[-1])
+        for path, paper in ((f.fetch(f.hq, "fr", "--earlier"), fr.paper),
+                            (f.fetch(f.hq, "fr"), f.papers[-1])):
+            f.daemon("restore", path, "--dir", path + ".d", "--identity", "-", stdin=paper)
 
 
 def test_a_shared_machine_and_erasures():
@@ -241,8 +237,8 @@ def test_a_shared_machine_and_erasures():
         for node in f.nodes.values():
             node.start()
         for holder, code in (f.hq, "fr"), (fr, "hq"), (lu, "hq"):
-            check(b"Orsatelle" not in f.opened(holder, code), "%s's file of %s" % (holder.code, code))
-        f.hurry_until(lambda: sorted(files(lu)) == ["hq"], 2 * HEARD, "a chapter that moves is no guest")
+            check(b"Orsatelle" not in f.opened(holder, code), holder.code + "'s file of " + code)
+        f.hurry_until(lambda: sorted(files(lu)) == ["hq"], 2 * HEARD, "fr is no guest now")
 
 
 def test_a_chapter_that_misbehaves():
@@ -253,7 +249,8 @@ def test_a_chapter_that_misbehaves():
         digest = hashlib.blake2b(base, digest_size=32).digest()
 
         def offer(owner="fr", epoch=1, serial=1, size=len(base), part=digest):
-            return pack([OFFER, [owner, epoch, serial, 0, 1, "", size, part, 0, bytes(32), {owner: [0, 0]}]])
+            return pack([OFFER, [owner, epoch, serial, 0, 1, "", size, part, 0, bytes(32),
+                                 {owner: [0, 0]}]])
 
         with Peer(f, "fr") as peer:
             def connect():

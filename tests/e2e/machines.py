@@ -2,10 +2,18 @@
 """A Dated federation in which each node has a machine of its own (machine.c)."""
 
 import os
+import re
 import tempfile
 
 from dated import Dated
 from federation import BIN, HEARD
+
+
+def written(node):
+    """List the held files that a node has made, as (is a base, bytes)."""
+    with open(node.log) as log:
+        found = re.findall(r"event=held_written base=(\d) bytes=(\d+)", log.read())
+    return [(kind == "1", int(size)) for kind, size in found]
 
 
 class Machines(Dated):

@@ -108,7 +108,7 @@ static struct cause cause_of(const struct node *node)
     const struct cause *refusal = NULL;
     bool has_holder = false, has_distant = false;
 
-    if (node->held->failed != OK)
+    if (node->held->failed != OK || node->turn->damage.is_local)
         return (struct cause){ "unwritten", "This node cannot write the file.",
                                "check the free space and the health of this node's disk" };
     for (int i = 0; i < HELD_HOLDERS_MAX; i++) {
