@@ -46,7 +46,7 @@ def check_hq(f, fr, saved):
         f.hurry_until(lambda: file_of(f.hq, "fr")["earlier"], 2 * MENDED, "an earlier file")
         member = fr.json("members", "list", "--chapter", "fr")[0]["id"]
         f.hurry_until(lambda: fr.ask("members.erase", id=member)["held"], MENDED, "an erasure")
-        check("14 days" in fr.ctl("members", "erase", member, check=False)[1], "it does not say why")
+        check("14 days" in fr.ctl("members", "erase", member, check=False)[1], "no reason")
         _, data = browser.download(lambda: browser.press("Download the earlier backup"))
         check(data == saved, "the earlier file has changed")
         browser.fits("held")
@@ -62,7 +62,8 @@ def check_hq(f, fr, saved):
 def check_reader(fr):
     with page_of(fr, "--read-only") as page:
         page.enter()
-        for name, arguments in (("held.download", {"chapter": "hq"}), ("held.drop", {"chapter": "hq"}),
+        for name, arguments in (("held.download", {"chapter": "hq"}),
+                                ("held.drop", {"chapter": "hq"}),
                                 ("held.decline", {"decline": True})):
             check(page.ask(name, **arguments)[0] == 403, "a reader may use " + name)
 
@@ -97,7 +98,7 @@ def test_held_backups_are_handed_out():
         check_reader(fr)
         check_holder(fr)
         f.hq.start()
-        check("will be deleted" in f.hq.ctl("chapters", "revoke", "fr")[2], "revoking does not warn")
+        check("will be deleted" in f.hq.ctl("chapters", "revoke", "fr")[2], "no warning")
 
 
 if __name__ == "__main__":
