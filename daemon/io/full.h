@@ -11,7 +11,8 @@
 
 #define FULL_RESCUE_REMEDY                                                                     \
     "chapterctl backup FILE   (now, while the daemon still has everything. Then stop it, "     \
-    "move its directory DIR aside, and run chapterd restore FILE --dir DIR. "                  \
+    "move its directory DIR aside, and run chapterd restore FILE --dir DIR --identity - with " \
+    "the key. "                                                                                \
     "Copy back any chapterd.conf.)"
 
 /* X(cause, message, remedy) */

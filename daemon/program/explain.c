@@ -268,7 +268,8 @@ static void explain_broken(const char *dir, const char *quoted, enum status stat
     explain_advise(
         explanation,
         "check the disk (dmesg). Run mv %s %s.before to set the directory aside. If you have a "
-        "backup, run chapterd restore FILE --dir %s to restore it. If you have none and this "
+        "backup, run chapterd restore FILE --dir %s --identity - to restore it. If you have "
+        "none and this "
         "node is a chapter, ask HQ to run chapterctl chapters rekey, and join again with the "
         "new token. The recovery guide is /usr/share/doc/chapterd/daemon/doc/recovery.md",
         quoted, quoted, quoted);
@@ -285,7 +286,8 @@ static void explain_live_copy(const char *dir, const char *quoted,
     explain_advise(
         explanation,
         "Use the original directory if it still exists. Otherwise run mv %s %s.before, then "
-        "chapterd restore FILE --dir %s with a file from \"chapterctl backup\". If you have "
+        "chapterd restore FILE --dir %s --identity - with a file from \"chapterctl backup\". "
+        "If you have "
         "none, try a copy from another day. A chapter can also ask HQ to run chapterctl "
         "chapters rekey, and join again. The recovery guide is "
         "/usr/share/doc/chapterd/daemon/doc/recovery.md",
@@ -304,7 +306,7 @@ static void explain_foreign(const char *dir, const char *quoted,
     explain_advise(
         explanation,
         "use the original chapterd to run chapterctl backup FILE. Then run mv %s %s.before "
-        "here, followed by chapterd restore FILE --dir %s",
+        "here, followed by chapterd restore FILE --dir %s --identity -",
         quoted, quoted, quoted);
 }
 

@@ -87,7 +87,11 @@ def waiting(node):
 
 def test_a_chapter_makes_its_key():
     with Unattended() as f:
-        fr = f.join("fr", listen=False)
+        fr = f.join("fr", listen=False, start=False)
+        os.mkdir(fr.dir + "/keys/backup.new")  # so the key cannot be written, as on a full disk
+        fr.start().wait_roster()
+        check(fr.ctl("backup", check=False)[0] == 1, "a backup without a key")
+        os.rmdir(fr.dir + "/keys/backup.new")
         ann = fr.add(name="Ann Canary", city="Lyon")["id"]
         secret = waiting(fr)
         check(secret and not waiting(f.hq) and key_of(fr) is None, "only a chapter's key waits")

@@ -318,11 +318,11 @@ def test_backups_that_are_named_by_their_day():
         # A copy of the folder has separate files, and the name of midnight may be taken.
         hq.ask("members.erase", id=member)
         wait_until(lambda: hq.ask("members.erase", id=member)["done"], MENDED, "the erasure")
-        check(b"Quirin" in content, "the test cannot see the person")
         day.write_bytes(content)
+        check(f.backup_contains(day, "Quirin"), "the test cannot see the person")
         day.with_name(day.stem + "T000000.backup").write_bytes(content)
         pass_to(f, "2031-06-03 12:00")
-        check(b"Quirin" not in back_up()[0].read_bytes() and names() == ["06-03T12"], names())
+        check(not f.backup_contains(back_up()[0], "Quirin") and names() == ["06-03T12"], names())
 
 
 if __name__ == "__main__":

@@ -109,6 +109,7 @@ def test_nas_user_restores_a_daily_backup():
         token.unlink()
         backup = max((c.volume / "node/backups").iterdir())
         c.give(backup.name, backup.read_bytes())
+        c.give("backup-key.txt", (c.volume / "node/keys/backup").read_bytes())
         check(c.launch(["mv", "-T", "node", "node.before"]).wait() == 0, "the node was not moved")
         setting = "mkdir -p node && echo log_format = json >> node/chapterd.conf"
         c.launch(["sh", "-c", setting]).wait()

@@ -569,7 +569,7 @@ def test_backup_and_restore():
         with open(backup, "rb") as whole, open(cut, "wb") as part:
             part.write(whole.read()[:-1000])
         code, _, error = f.daemon("restore", cut, "--dir", fr.dir, check=False)
-        check(code == 1 and "not a chapterd backup" in error,
+        check(code == 1 and "incomplete or damaged" in error,
               "half a backup was restored: %s" % error)
         f.daemon("restore", backup, "--dir", fr.dir)
         fr.start()

@@ -21,6 +21,7 @@ import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import skips
 from control import Control, Refused, Silent, ask_all
@@ -586,8 +587,15 @@ class Federation:
                                   if sign not in expected),
                           "%s logged: %s" % (node.code, line))
 
+    def backup_contains(self, path, text):
+        """Decrypt a backup, and look for the text."""
+        with tempfile.TemporaryDirectory(dir=self.dir) as place:
+            code, _, error = self.daemon("restore", str(path), "--dir", place + "/node", check=False)
+            check(code == 0 or not os.path.exists(path), error)
+            return code == 0 and text.encode() in Path(place, "node/db/data.mdb").read_bytes()
+
     def files_contain(self, code, text):
-        """Does any file of that node, its database and its log included, hold text?"""
+        """Does any file of that node, its database, local backups and log included, hold text?"""
         needle = text.encode()
         paths = [os.path.join(root, name) for root, _, names in os.walk(self.nodes[code].dir)
                  for name in names] + [self.nodes[code].log]
@@ -598,6 +606,8 @@ class Federation:
                     if needle in rest + block:
                         return path
                     rest = block[-len(needle):]
+            if self.keeps_papers and re.search(r"/auto-[^/]*\.backup$", path) and self.backup_contains(path, text):
+                return path
         return None
 
 

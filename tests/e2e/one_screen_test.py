@@ -100,12 +100,12 @@ def test_a_daemon_that_does_not_answer():
 
 def rescue(f, node, command, cause):
     found = shows(node, command, cause + r".*try: (chapterctl .*?backup) FILE .*aside, and run "
-                  "(chapterd restore) FILE --dir DIR")
+                  "(chapterd restore) FILE --dir DIR --identity -")
     path = os.path.join(f.dir, command)
     shell("%s %s" % (found[1], path))
     node.stop()
     os.rename(node.dir, path + ".before")
-    shell("%s %s --dir %s" % (found[2], path, node.dir))
+    shell("echo %s | %s %s --dir %s --identity -" % (node.paper, found[2], path, node.dir))
     node.start()
     wait_until(lambda: node.status()["node"]["state"] == "ok", HEARD, "the recovery")
 
