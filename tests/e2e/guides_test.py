@@ -117,6 +117,10 @@ def wait_for_state(node, state):
                   node.code + " hears from all")
 
 
+def is_held(node):
+    return node.ask("status")["node"]["held"]["current"]
+
+
 def wait_for_transfers(node, count):
     wait_until(lambda: len(node.ask("transfers.list")["transfers"]) == count, CLEARED,
                "%s lists %d transfers" % (node.code, count))
@@ -197,6 +201,7 @@ def new_chapter(f, code, *names):
         node.add(name=name, email=name.split()[0].lower() + "@example.org", phone="555 0100")
     f.agree()
     f.hq_has_all()
+    f.hurry_until(lambda: is_held(node), 700, "a held backup")  # `dissolve` mentions it
     return node
 
 
@@ -266,6 +271,8 @@ def test_tutorial():
             check(counted == [expected] * 2, "the nodes count %s, not %d" % (counted, expected))
 
             page.run_until("status")
+            f.pass_to("2031-06-20 12:30")
+            wait_until(lambda: is_held(hq), MENDED, "fr holds HQ's backup")
             wait_until(lambda: all(peer["sent"] == peer["stored"] == peer["verified"]
                                    for peer in hq.ask("status")["peers"]),
                        MENDED, "fr confirms HQ's changes")
@@ -297,7 +304,7 @@ def follow(heading, number, node, paper=None):
 
 def lose_disk(node):
     f = node.federation
-    f.hurry_until(lambda: node.ask("status")["node"]["held"]["current"], 700, "a held backup")
+    f.hurry_until(lambda: is_held(node), 700, "a held backup")
     members = node.json("export", "--chapter", node.code)
     node.kill()
     shutil.rmtree(node.dir)
