@@ -90,7 +90,7 @@ def test_two_days_of_failures():
         check("\nchapterd_backup_due 1\n" in metrics and
               '\nchapterd_backup_failing_seconds{cause="missing"} 173' in metrics, metrics)
         backup = hq.ask("status")["node"]["backup"]
-        check(backup["due"] and backup["failure"]["since"] < "2031-06-04", backup)
+        check(backup["reason"] == "failing" and backup["failure"]["since"] < "2031-06-04", backup)
 
         os.rename(disk + ".unplugged", disk)
         hq.ctl("backup", "--due")

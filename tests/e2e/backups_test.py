@@ -51,7 +51,8 @@ def monitors(node):
     metrics = node.ctl("metrics")[1]
     finding, = (x for x in json.loads(node.ctl("--json", "doctor", check=False)[1])
                 if x["check"] == "backup")
-    return [last(node)["due"], said in checked(node)[1],
+    return [last(node)["due"] and last(node)["reason"] == "unheld",
+            said in checked(node)[1],
             said in finding["text"] and not finding["ok"],
             "\nchapterd_backup_due 1\n" in metrics, "\nchapterd_backup_away_due 1\n" in metrics]
 

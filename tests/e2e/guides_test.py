@@ -272,6 +272,7 @@ def test_tutorial():
 
             page.run_until("status")
             f.pass_to("2031-06-20 12:30")
+            f.write_clock("hq")  # which both of the page's daemons use
             wait_until(lambda: is_held(hq), MENDED, "fr holds HQ's backup")
             wait_until(lambda: all(peer["sent"] == peer["stored"] == peer["verified"]
                                    for peer in hq.ask("status")["peers"]),

@@ -94,18 +94,28 @@ static void write_failure(struct node *node, struct mp_writer *writer)
     mp_map_end(writer, map);
 }
 
+/* Return "" if no backup is due. */
+static const char *reason_of(struct node *node)
+{
+    if (auto_backup_keeps_failing(node))
+        return "failing";
+    return held_is_overdue(node) ? "unheld" : "";
+}
+
 void backups_write(struct node *node, struct mp_writer *writer)
 {
     uint64_t age_s = 0;
     const bool is_dated = find_age(node, &age_s);
+    const char *reason = reason_of(node);
 
     const size_t map = mp_map_begin(writer);
     value_write_key_uint_if(writer, "age_seconds", is_dated, age_s);
-    mp_write_key_bool(writer, "due", held_is_overdue(node) || auto_backup_keeps_failing(node));
+    mp_write_key_bool(writer, "due", reason[0] != '\0');
     if (auto_backup_has_failed(node)) {
         mp_write_text(writer, "failure");
         write_failure(node, writer);
     }
+    value_write_key_string(writer, "reason", reason);
     value_write_key_time(writer, "time", node->last_backup->facts.time_s);
     mp_map_end(writer, map);
 }

@@ -14,7 +14,7 @@ struct node;
 /* Describe the state of the backups for people.  The remedy is "" if all is well. */
 void backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE],
                       char out_remedy[BACKUPS_TEXT_SIZE]);
-/* Write {age_seconds, due, failure?, time}. */
+/* Write {age_seconds, due, failure?, reason, time}. */
 void backups_write(struct node *node, struct mp_writer *writer);
 void backups_add_alarms(struct node *node, struct listing *alarms);
 void backups_add_notices(struct node *node, struct listing *notices);
