@@ -61,7 +61,8 @@ export async function drawBackup(place, page) {
         progress,
         !where.encrypted && drawKeyReminder(),
         drawHolders(held, nameOf, page),
-        el("p", { class: "hint" }, page.isHq ? _("The backup is sent automatically. Only the recovery key opens it, so keep that paper safe.")
+        held.holders.length > 0 && el("p", { class: "hint" }, page.isHq
+            ? _("The backup is sent automatically. Only the recovery key opens it, so keep that paper safe.")
             : _("The backup is sent automatically. Only your paper key opens it, so keep that paper safe.")),
         el("details", {}, el("summary", {}, _("Backups on this computer")),
            drawLast(backup, where), problems,

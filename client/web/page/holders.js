@@ -35,7 +35,7 @@ function sayHolder({ time: made, age_seconds: seconds, elsewhere }, name) {
 
 export function drawHolders({ holders }, nameOf, page) {
     if (holders.length === 0) {
-        return el("p", {}, page.isHq ? _("Up to three chapters hold an encrypted backup of headquarters. No chapter can do so yet.")
+        return el("p", {}, page.isHq ? _("Chapters will hold it automatically.")
             : _("Headquarters holds an encrypted backup of your chapter once it has connected."));
     }
     return el("ul", { class: "holders" }, holders.map((holder) => {
