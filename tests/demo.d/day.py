@@ -141,16 +141,6 @@ def close(screen, society, date):
             plural(len(voters), "voter")))
 
 
-def back_up(screen, society):
-    with screen.step("backup", "HQ makes a backup, which includes its count dates"):
-        run_shown(screen, society.hq, "backup", "hq.backup")
-        status, _, errors = society.run([society.chapterd, "restore", "hq.backup", "--dir",
-                                         "hq-restored"])
-        check(status == 0, "HQ's backup cannot be restored:\n" + errors)
-        screen.say("The backup was restored into an empty directory, as a test.")
-        screen.tell("HQ made a backup, and the demo restored it as a test.")
-
-
 def play(screen, society):
     midnight = (time.time() // DAY_SECONDS + 8) * DAY_SECONDS
     date = time.strftime("%Y-%m-%d", time.gmtime(midnight))

@@ -15,6 +15,7 @@ import applications
 import closures
 import day
 import first_act
+import lost_disk
 import seats
 import second_act
 from screen import Screen, plural
@@ -162,12 +163,13 @@ def play(screen, options, chapters):
         try:
             introduce(screen, options)
             figures = first_act.play(screen, society, options)
+            paper, printed = lost_disk.print_key(society)
             figures += second_act.play(screen, society)
             day.play(screen, society)
             seats.play(screen, society)
             closures.play(screen, society)
             applications.play(screen, society)
-            day.back_up(screen, society)
+            lost_disk.play(screen, society, paper, printed)
             society.running()  # fails if a daemon has died
             show_measurements(screen, figures, begun)
             if options.stay:

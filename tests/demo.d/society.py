@@ -140,6 +140,7 @@ class Node:
         self.listens = listens
         self.process = None
         self.bad_status = None  # of a daemon that did not end the way stop() asked
+        self.expected_error = None  # a part of a line that it may log
         self.log = os.path.join(society.dir, code + ".log")
 
     @property
@@ -218,7 +219,8 @@ class Node:
     def errors(self):
         """What it logged of that level."""
         with open(self.log, errors="replace") as log:
-            return [line.strip() for line in log if line.split()[1:2] == ["error"]]
+            return [line.strip() for line in log if line.split()[1:2] == ["error"] and
+                    not (self.expected_error and self.expected_error in line)]
 
     def running(self):
         return self.process is not None and self.process.poll() is None

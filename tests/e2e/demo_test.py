@@ -48,7 +48,7 @@ CLAIMS = (
     "All 4 remaining nodes have confirmed the purge",
     "The subtotals of the 2 regions are the same as before",
     "HQ has both answers. France is Ana's home",
-    "The backup was restored into an empty directory",
+    "Québec runs again, and its phone numbers are back",
     "Stopped 4 daemons cleanly. None logged an error",
 )
 COLUMNS, LINES_MAX = 80, 120
