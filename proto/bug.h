@@ -162,7 +162,9 @@
     X(FOLLOWED_BY_FORMER_KEY, "a link with HQ's former key counts as having followed")         \
     X(INVITATIONS_KEPT, "invitations outlast the replacement of HQ's keys")                    \
     X(FORGED_EPOCH_KEPT, "a chapter keeps what a thief signed in HQ's new epoch")              \
-    X(EPOCH_LEFT_OPEN, "HQ replaces its keys without beginning an epoch")
+    X(EPOCH_LEFT_OPEN, "HQ replaces its keys without beginning an epoch")                      \
+    X(WORSE_FILE_REPLACES, "a holder lets every new backup replace the one that it has")       \
+    X(HELD_FILE_NOT_AWAITED, "an erasure is confirmed while a held backup has the person")
 
 #ifdef CHAPTERD_BUGS
 #define BUG_ENUM(name, text) BUG_##name,

@@ -15,6 +15,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/base/date.h"
+#include "proto/bug.h"
 
 #include <fcntl.h>
 #include <sys/param.h>
@@ -69,7 +70,7 @@ static enum fate fate_of(const struct shelf *shelf, const struct held_label *fre
 {
     const struct shelved *newest = shelf->slots[SHELF_NEWEST];
 
-    if (supersedes(fresh, newest))
+    if (supersedes(fresh, newest) || BUG(WORSE_FILE_REPLACES))
         return FATE_REPLACED;
     if (supersedes(fresh, shelf->slots[SHELF_EARLIER]))
         return FATE_SET_ASIDE;

@@ -7,6 +7,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 
 #include <sys/param.h>
 
@@ -33,7 +34,7 @@ bool limit_confirmation(const struct node *node, struct store_txn *txn,
 {
     const struct store_purged before = *purged;
 
-    for (size_t i = 0; i < node->held->owner_count; i++) {
+    for (size_t i = 0; i < node->held->owner_count && !BUG(HELD_FILE_NOT_AWAITED); i++) {
         const struct held_owner *owner = node->held->owners[i];
 
         for (int slot = 0; slot < SHELF_SLOTS; slot++) {

@@ -3,7 +3,7 @@
 file(GLOB sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/sim_*.c)
 list(APPEND sim_sources ${PROJECT_SOURCE_DIR}/daemon/io/transport/backoff.c)
 set(sim_link_options -Wl,--wrap=crypto_sign_detached,--wrap=crypto_sign_verify_detached
-    -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
+    -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=statx,--wrap=fstatfs,--wrap=ioctl)
 
 # The fuzzer of a whole node uses these objects too.
 add_library(simulator OBJECT ${sim_sources})

@@ -8,6 +8,7 @@
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_lines.h"
 #include "tests/sim/sim_restores.h"
 
@@ -42,6 +43,8 @@ static int usage(void)
         "       --losses N                             only seeds with N restores or lost "
         "disks\n"
         "       --restores                             a restore or other loss in every seed\n"
+        "       --held                                 a lost disk and a held file in most "
+        "seeds\n"
         "       --clocks                               wrong clocks in most seeds\n"
         "       --lines                                a slow line in most seeds\n"
         "       --trials                               a trial of the traffic in every seed\n"
@@ -379,6 +382,7 @@ static bool read_kind(const char *name, struct sim_batch *batch)
     } kinds[] = {
         { "--days", &sim_days_always, 0 },
         { "--restores", &sim_restores_always, 0 },
+        { "--held", &sim_held_always, 0 },
         { "--clocks", &sim_clocks_always, 0 },
         { "--lines", &sim_lines_always, 0 },
         { "--trials", &sim_trials_always, 0 },

@@ -29,6 +29,10 @@
  *   sim_replacements.c  Replace HQ's keys, and check that the chapters follow.
  *   sim_replacements_plan.c  Add a theft of HQ's directory and new keys to a plan.
  *   sim_impostor.c   Run the stolen directory, and check that it gains nothing.
+ *   sim_held.c       Check the backups that nodes hold for each other.
+ *   sim_held_files.c Open them with the paper keys.
+ *   sim_held_loss.c  Restore a lost disk from one.
+ *   sim_held_plan.c  Add lost disks and shared machines to a plan.
  *   sim_days.c       Check the member counts that are signed at midnight.
  *   sim_days_plan.c  Add midnights to a plan.
  *   sim_clocks.c     Set wrong clocks, and check the nodes against the true time.
@@ -42,6 +46,7 @@
  *   sim_relay.c      Delay and replay what proves that a feed is current.
  *   sim_packets.c    Hold the packets that are in transit.
  *   sim_crypto.c     Cache verified signatures.
+ *   sim_inodes.c     Give files the same identity in every run.
  *   sim_liar.c       Falsify the messages of a dishonest chapter.
  *   sim_check.c      Check the invariants after every step.
  *   sim_rules.c      Check the invariants of the operators' actions.
@@ -329,6 +334,7 @@ void sim_end(void);
 int sim_node_of(const char *code); /* the first of that code, -1: none */
 struct sim_pair *sim_pair(int from, int to);
 void sim_forget_seen(int index); /* its directory is replaced */
+bool sim_is_with_hq(int index);  /* on its machine */
 bool sim_lies(int index);        /* a chapter; HQ never does */
 
 bool sim_step(int64_t until_ms); /* one instant further; false after a failure */
@@ -344,6 +350,8 @@ void sim_back_up(int index);
 /* Up to which seq HQ is known to hold the feed in both tiers: what is beyond may be lost. */
 uint64_t sim_held_by_others(int index);
 void sim_restore(int index, bool first, uint32_t pause_ms);
+/* Lose the stopped node's disk, and move `from` there, whose own feed ends at `seq`. */
+void sim_replace_directory(int index, const char *from, uint64_t seq, uint32_t pause_ms);
 void sim_roll_back(int index, uint32_t pause_ms);
 void sim_start_clone(int index);
 bool sim_start_impostor(void);               /* with a copy of HQ's directory as it is now */
@@ -389,6 +397,9 @@ void sim_explain_rules(void);
 /* Search the node's data file and redo log for some bytes, or for a member's id and names. */
 bool sim_files_have(int index, struct slice wanted);
 bool sim_files_tell(int index, const struct sim_op *op);
+bool sim_bytes_tell(const uint8_t *bytes, size_t size, const struct sim_op *op);
+/* Check whether the checks follow this origin's erasures and tiers. */
+bool sim_is_sound(int origin);
 /* Check whether the node's feed has the member's erasure record, and some node has yet to
  * confirm the purge. */
 bool sim_recalled_erasure_waits(struct node *node, const uint8_t id[ID_SIZE]);
@@ -402,6 +413,7 @@ void sim_write(int index, uint32_t dice);
 bool sim_written_lapsed(uint32_t value); /* the writer gives that member this status */
 bool sim_is_busy(size_t op);             /* somebody waits for an answer about it */
 size_t sim_place_of(const struct sim_op *op, uint32_t value);
+uint32_t sim_note_of(struct slice private_fields); /* the number of its write, or 0 */
 void sim_import(int index, uint32_t members);
 void sim_take_replies(void);
 void sim_check_reply(transport_link link, struct slice data);

@@ -11,6 +11,7 @@
 #include "daemon/turn/feeds.h"
 #include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_residents.h"
 
 static const struct roster_entry *entry_of(int index)
@@ -252,6 +253,14 @@ static bool is_purged(const struct sim_applicant *applicant)
     return is_purged_for(world.nodes[0].node, applicant->id);
 }
 
+static void check_held_files(size_t k)
+{
+    char name[SIM_APPLICANT_TEXT_SIZE];
+
+    (void)snprintf(name, sizeof name, SIM_APPLICANT_NAME, k);
+    sim_held_check_gone(name);
+}
+
 const char *sim_applicants_unsettled(void)
 {
     for (size_t k = 0; k < SIM_APPLICANTS_MAX && sim_has_applications(); k++) {
@@ -261,6 +270,9 @@ const char *sim_applicants_unsettled(void)
             return problem;
         if (applicants[k].erasure_asked && !is_purged(&applicants[k]))
             return "the purge of an applicant";
+        if (applicants[k].erasure_asked && world.losses == 0 &&
+            sim_knows_erasure(0, 0, applicants[k].id))
+            check_held_files(k);
     }
     return NULL;
 }
@@ -274,6 +286,8 @@ static void check_files(size_t k)
 
     if (erased && keepers != 0)
         keepers |= world.hits[FAULT_DISSOLVE] != 0 ? sim_applicant_told(k) : 1;
+    if (erased)
+        check_held_files(k);
     world.hits[FAULT_EXPUNGE] += erased && applicant->had > 1;
     for (int i = 0; i < world.plan.nodes; i++) {
         if ((keepers >> i & 1) || sim_is_shut_out(i) || !sim_files_have_applicant(i, k))
@@ -313,7 +327,7 @@ static void check_horizons(void)
 
         if (kind == ACTION_EXPUNGE || kind == ACTION_FORGET || kind == ACTION_FORGE ||
             kind == ACTION_DISSOLVE || kind == ACTION_DISBAND || kind == ACTION_RESTORE ||
-            kind == ACTION_ROLLBACK || kind == ACTION_REKEY)
+            kind == ACTION_ROLLBACK || kind == ACTION_REKEY || kind == ACTION_LOSE)
             return;
     }
     for (int i = 0; i < world.plan.nodes; i++)

@@ -18,6 +18,7 @@
 #include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_replacements.h"
 #include "tests/sim/sim_residents.h"
 #include "tests/sim/sim_transfers.h"
@@ -450,6 +451,7 @@ void sim_check_node(int index)
     sim_applicants_check(index);
     sim_days_check(index);
     sim_clocks_check(index);
+    sim_held_check(index);
     for (const struct job *job = node->jobs->first; job != NULL; job = job->next)
         jobs++;
     if (jobs > JOBS_MAX || node->walks->count > WALKS_MAX ||

@@ -15,6 +15,7 @@
 #include "daemon/turn/self.h"
 #include "proto/members/transfer.h"
 #include "tests/sim/sim_applicants.h"
+#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_residents.h"
 
 #define LOOK_EVERY_MS 400
@@ -393,6 +394,8 @@ static void read_erasure(struct sim_resident *resident, struct slice result)
     for (int i = 0; i < world.plan.nodes && !world.tainted[wish->node]; i++)
         if ((confirmed >> i & 1) && !wish->in_transit)
             sim_check_resident_purged(i, resident, wish->feed);
+    if (wish->clean && world.losses == 0)
+        sim_held_check_gone(resident->name);
     /* The id was that of a former membership, and the report names the present one. */
     uuid_format(resident->ids[wish->feed], id);
     if (wish->in_transit && memcmp(wish->id, resident->ids[wish->feed], ID_SIZE) != 0 &&

@@ -21,6 +21,7 @@
 #include "tests/sim/sim_applicants.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_replacements.h"
 #include "tests/sim/sim_residents.h"
 #include "tests/sim/sim_transfers.h"
@@ -195,7 +196,7 @@ static const char *unsettled(void)
         return sim_clocks_unsettled();
     if (!tiers_meet())
         return "HQ's tiers of a feed, or its persons";
-    return sim_rules_settled() ? NULL : "what operators asked for";
+    return sim_rules_settled() ? sim_held_unsettled() : "what operators asked for";
 }
 
 bool sim_settled(void)
@@ -429,6 +430,8 @@ void sim_check_final(bool at_rest)
         check_persons();
     if (!sim_failed() && at_rest)
         sim_check_rules_final();
+    if (!sim_failed() && at_rest)
+        sim_held_check_final();
     if (!sim_failed() && at_rest)
         sim_residents_check_final();
     if (!sim_failed() && at_rest)

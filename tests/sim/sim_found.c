@@ -20,6 +20,18 @@ static uint8_t genesis_bytes[GENESIS_SIZE_MAX];
 static size_t genesis_size;
 static uint8_t hq_curve[KEY_SIZE];
 
+static void put_ballast(struct store_txn *txn)
+{
+    static uint8_t bytes[65536];
+    uint64_t dice = world.plan.seed;
+    size_t size = 0;
+
+    while (size < world.plan.ballast && size < sizeof bytes)
+        bytes[size++] = (uint8_t)sim_dice(&dice);
+    if (size != 0)
+        sim_must(store_put_meta(txn, "ballast", slice_of(bytes, size)), "ballast");
+}
+
 void sim_make_directory(int index)
 {
     const struct sim_node *sim = &world.nodes[index];
@@ -40,6 +52,7 @@ void sim_make_directory(int index)
     sim_must(put_text(&txn, META_HQ_ADDRESS, world.nodes[0].address), "hq address");
     sim_must(store_put_meta(&txn, META_HQ_CURVE, slice_of(hq_curve, KEY_SIZE)), "hq curve");
     sim_days_store_grace(&txn);
+    put_ballast(&txn);
     sim_must(store_commit_turn(&txn), "commit");
     store_close(&store);
 }

@@ -9,6 +9,7 @@
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_held.h"
 
 #define CLIENT_LINK (1ull << 60)
 #define IMPORT_BATCH 1000
@@ -294,6 +295,11 @@ static uint32_t number_in(struct slice map, const char *field, const char *word)
     return (uint32_t)strtoul(text + strlen(word), NULL, 10);
 }
 
+uint32_t sim_note_of(struct slice private_fields)
+{
+    return number_in(private_fields, "notes", "note ");
+}
+
 /* What the node's store holds of an id in its own feed: 0 for nothing. */
 static uint32_t stored_value(const struct node *node, struct store_txn *txn,
                              const struct sim_op *op, uint32_t *out_note)
@@ -306,7 +312,7 @@ static uint32_t stored_value(const struct node *node, struct store_txn *txn,
 
     *out_note = 0;
     if (store_get_private(txn, op->id, &private_map) == OK)
-        *out_note = number_in(private_map, "notes", "note ");
+        *out_note = sim_note_of(private_map);
     if (store_get_feed(txn, node->self->code, &feed) != OK || feed.tier[0].generation == 0 ||
         store_get_row(txn, feed.tier[0].generation, op->id, &row) != OK)
         return 0;
@@ -392,6 +398,7 @@ void sim_note_loss(int origin)
     struct slice own;
     char dir[300];
 
+    sim_held_note_loss(origin);
     world.losses++;
     world.hq_behind |= origin == 0;
     for (int field = 0; field < SIM_FIELDS; field++)
@@ -409,8 +416,7 @@ void sim_note_loss(int origin)
     for (struct sim_op *op = world.ops; op < world.ops + world.op_count; op++) {
         if (op->origin != origin)
             continue;
-        op->backup_note =
-            store_get_private(&txn, op->id, &own) == OK ? number_in(own, "notes", "note ") : 0;
+        op->backup_note = store_get_private(&txn, op->id, &own) == OK ? sim_note_of(own) : 0;
         op->contested |=
             op->value_count > 1 || op->values[0] != op->backup_note || op->values[0] == 0;
     }

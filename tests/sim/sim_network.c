@@ -7,6 +7,7 @@
 #include "daemon/io/transport/queue.h"
 #include "proto/wire.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_lines.h"
 #include "tests/sim/sim_replacements.h"
 
@@ -144,6 +145,12 @@ static uint64_t stated_of(struct slice message, const char *code)
     return 0;
 }
 
+/* No relay handles these either.  A piece has a hash, so it may be garbled all the same. */
+static bool is_unsigned_about_held(struct slice message)
+{
+    return sim_is_held_message(message) && wire_type_of(message) != WIRE_HELD_PIECE;
+}
+
 /* A relay that garbles what it hands on: the link itself is authenticated. */
 static void garble(int from, int to, struct sim_packet *packet)
 {
@@ -151,7 +158,8 @@ static void garble(int from, int to, struct sim_packet *packet)
 
     if (size == 0)
         return;
-    if (meets(FAULT_FLIP, from, to) && !asks_for_own_tier_hq(from, packet->message.data)) {
+    if (meets(FAULT_FLIP, from, to) && !asks_for_own_tier_hq(from, packet->message.data) &&
+        !is_unsigned_about_held(packet->message.data)) {
         const uint64_t bit = sim_link_random(from, to, 8);
         const uint32_t sent = time_claims_of(packet->message.data);
         const uint64_t stated = stated_of(packet->message.data, world.nodes[to].code);
@@ -319,6 +327,10 @@ enum status transport_send(struct transport *transport, transport_link link, str
     sim_check_served(transport->owner, to);
     sim_check_flushed(transport->owner, data);
     sim_check_sent(transport->owner, to, data);
+    if (sim_is_held_message(data) && world.plan.without_held)
+        return OK;
+    if (sim_is_held_message(data))
+        sim_held_note_sent(transport->owner, data);
     return send_copy((int)(connection - world.connections), dialled ? 0 : 1, transport->owner,
                      data)
                ? OK

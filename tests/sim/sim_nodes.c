@@ -2,6 +2,8 @@
 /* sim_nodes.c - nodes start, die at a commit, and have their directories copied, put back and
  * damaged. */
 #define _XOPEN_SOURCE 700
+#include <dirent.h>
+#include <errno.h>
 #include <ftw.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +16,7 @@
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_dissolutions.h"
+#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_wrap.h"
 
 /* --- crash points ------------------------------------------------------------------------- */
@@ -104,7 +107,10 @@ void sim_start(int index)
         .listen = sim->address,
         .advertise = sim->moves != 0 ? sim->address : NULL,
         .control_path = "",
-        .machine = sim->dir,
+        .machine = sim_is_with_hq(index) ? "hq"
+                   : sim->clone          ? "clone"
+                                         : sim->code,
+        .held_quiet_s = world.plan.held_quiet_s,
         .held_inline = true,
         .store_size = sim->store_size,
         .log_size = sim_log_size(index),
@@ -126,6 +132,7 @@ void sim_start(int index)
     world.inside_node = true;
     status = node_open(&config, &sim->node);
     world.inside_node = false;
+    (void)sim_held_keep_paper(index);
     if (status != OK) {
         start_failed(sim, status);
         return;
@@ -225,12 +232,38 @@ static void copy_file(const char *from, const char *to)
         sim_fail("cannot write %s", to);
 }
 
+/* Replace `name` in one directory with a copy of that in another, which may have none. */
+static void copy_tree(const char *from, const char *to, const char *name)
+{
+    char source[512];
+    char target[512];
+    const struct dirent *entry;
+
+    (void)snprintf(source, sizeof source, "%s/%s", from, name);
+    (void)snprintf(target, sizeof target, "%s/%s", to, name);
+    if (access(target, F_OK) == 0)
+        sim_remove_tree(target);
+    DIR *directory = opendir(source);
+
+    if (directory == NULL) {
+        if (errno == ENOTDIR)
+            copy_file(source, target);
+        return;
+    }
+    (void)mkdir(target, 0700);
+    while ((entry = readdir(directory)) != NULL)
+        if (entry->d_name[0] != '.')
+            copy_tree(source, target, entry->d_name);
+    (void)closedir(directory);
+}
+
 /* Between two turns the files of the store are whole: nothing is only in LMDB's memory. */
 void sim_copy_directory(const char *from, const char *to)
 {
     static const char *const files[] = { "keys/sign", "keys/curve", "db/data.mdb" };
     static const char *const perhaps[] = { "keys/sign.next", "keys/curve.next",
-                                           "keys/curve.former", ("db/" STORE_REDO_NAME) };
+                                           "keys/curve.former", IDENTITY_BACKUP_KEY_FILE,
+                                           ("db/" STORE_REDO_NAME) };
     char source[512];
     char target[512];
 
@@ -254,6 +287,7 @@ void sim_copy_directory(const char *from, const char *to)
             (void)chmod(target, 0600);
         }
     }
+    copy_tree(from, to, "held");
 }
 
 /* The file that tells a copy: it comes along only where a whole machine is put back. */
@@ -368,6 +402,23 @@ void sim_restore(int index, bool first, uint32_t pause_ms)
     world.tainted[index] |= first;
     world.restored[index] = true;
     world.hits[first ? FAULT_LOST_DISK : index == 0 ? FAULT_HQ_COPY : FAULT_OLD_COPY]++;
+    sim->restart_at_ms = world.now_ms + pause_ms;
+}
+
+void sim_replace_directory(int index, const char *from, uint64_t seq, uint32_t pause_ms)
+{
+    struct sim_node *sim = &world.nodes[index];
+
+    sim_forget_seen(index);
+    sim_doubt_promises(index, index == 0 ? seq : sim_held_by_others(index));
+    note_who_holds(index);
+    sim_remove_tree(sim->dir);
+    if (rename(from, sim->dir) != 0)
+        sim_fail("cannot rename %s", from);
+    sim_note_loss(index);
+    world.restored[index] = true;
+    world.hits[index == 0 ? FAULT_HQ_COPY : FAULT_OLD_COPY]++;
+    world.hits[FAULT_HELD_FILE]++;
     sim->restart_at_ms = world.now_ms + pause_ms;
 }
 
@@ -501,6 +552,7 @@ static bool is_copied(int index)
         if (world.plan.actions[i].a == index &&
             (world.plan.actions[i].kind == ACTION_BACKUP ||
              world.plan.actions[i].kind == ACTION_RESTORE ||
+             world.plan.actions[i].kind == ACTION_LOSE ||
              world.plan.actions[i].kind == ACTION_ROLLBACK ||
              world.plan.actions[i].kind == ACTION_REKEY))
             return true;

@@ -17,6 +17,7 @@
 #include "tests/sim/sim_applications.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_dissolutions.h"
+#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_replacements.h"
 
 #define SIM_TIERS 3 /* that a field may be in */
@@ -607,4 +608,5 @@ void sim_operators_help(void)
     for (int i = 0; i < world.plan.nodes && world.healing && !sim_has_dissolutions(); i++)
         decide_on_surplus(i);
     sim_applications_help();
+    sim_held_help();
 }

@@ -5,6 +5,7 @@
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_dissolutions.h"
+#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_lines.h"
 #include "tests/sim/sim_replacements.h"
 #include "tests/sim/sim_restores.h"
@@ -47,6 +48,7 @@ int sim_plan_count_losses(const struct sim_plan *plan, int node)
         if (node < 0 || plan->actions[i].a == node)
             count += plan->actions[i].kind == ACTION_RESTORE ||
                      plan->actions[i].kind == ACTION_ROLLBACK ||
+                     plan->actions[i].kind == ACTION_LOSE ||
                      plan->actions[i].kind == ACTION_REKEY;
     return count;
 }
@@ -121,7 +123,8 @@ static uint64_t draw_faults(struct drawing *drawing, uint64_t allowed)
     uint64_t faults = 0;
 
     for (int fault = 0; fault < FAULT_COUNT; fault++)
-        if (!((FAULTS_OF_OPERATORS | FAULTS_OF_PLACES | FAULTS_OF_LINES | FAULTS_ON_REQUEST) >>
+        if (!((FAULTS_OF_OPERATORS | FAULTS_OF_PLACES | FAULTS_OF_LINES | FAULTS_ON_REQUEST |
+               1ull << FAULT_HELD_FILE) >>
                   fault &
               1) &&
             chance(drawing, share))
@@ -559,6 +562,7 @@ void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *
         sim_dissolutions_draw_loss(out_plan);
     if (replaces)
         sim_replacements_draw(out_plan);
+    sim_held_draw(out_plan, allowed);
     qsort(out_plan->actions, out_plan->action_count, sizeof *out_plan->actions,
           compare_actions);
 }

@@ -81,7 +81,8 @@
     X(HELD, "held-endings")                                                                    \
     X(EXPUNGE, "erased-applicants")                                                            \
     X(REPLACE, "replaced-keys")                                                                \
-    X(IMPOSTOR, "impostor")
+    X(IMPOSTOR, "impostor")                                                                    \
+    X(HELD_FILE, "restored-from-held-file")
 
 #define SIM_FAULT_ENUM(name, text) FAULT_##name,
 enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
@@ -207,7 +208,8 @@ _Static_assert(FAULT_COUNT <= 64, "a set of faults has 64 bits");
     X(DIVERT, "divert", "HQ's address leads a to the thief (value 0: to HQ again)")            \
     X(FORGE, "forge", "the thief signs that enum sim_forgery about a, and b is sent it")       \
     X(REPLACE, "replace", "HQ tries until it has replaced its keys (value 1: and its backup)") \
-    X(TELL, "tell", "chapter a is given HQ's line")
+    X(TELL, "tell", "chapter a is given HQ's line")                                            \
+    X(LOSE, "lose", "a is restored from its held file (b = 1: or else from its copy)")
 
 #define SIM_ACTION_ENUM(name, text, meaning) ACTION_##name,
 enum sim_action_kind { SIM_ACTION_TABLE(SIM_ACTION_ENUM) ACTION_COUNT };
@@ -231,6 +233,10 @@ struct sim_plan {
     uint32_t hwm;       /* packets under way in one stream, 0: any number */
     uint32_t chunk_changes, one_turn, slice_rows; /* limits of the nodes, 0: the real ones */
     uint32_t compress;                            /* 1: the nodes compress their answers */
+    uint32_t held_quiet_s;                        /* 0: the real pause before a held backup */
+    uint32_t ballast;  /* random bytes in each store, so that a difference is worth sending */
+    uint64_t with_hq;  /* set of the chapters on HQ's machine */
+    bool without_held; /* no message about held backups arrives, as in a file without "held" */
     size_t action_count;
     struct sim_action actions[SIM_ACTIONS_MAX];
 };

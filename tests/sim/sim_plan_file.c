@@ -20,6 +20,9 @@ void sim_plan_write(const struct sim_plan *plan, FILE *file)
     fprintf(file, "limits %u %u %u\n", plan->chunk_changes, plan->one_turn, plan->slice_rows);
     if (plan->compress != 0)
         fprintf(file, "compress %u\n", plan->compress);
+    if (!plan->without_held)
+        fprintf(file, "held %u %u %llx\n", plan->held_quiet_s, plan->ballast,
+                (unsigned long long)plan->with_hq);
     for (int fault = 0; fault < FAULT_COUNT; fault++)
         if (plan->faults >> fault & 1)
             fprintf(file, "fault %s\n", sim_fault_names[fault]);
@@ -75,6 +78,11 @@ static bool read_line(const char *line, struct sim_plan *plan)
         plan->listening = number | 1;
         return true;
     }
+    if (sscanf(line, "held %u %u %llx", &plan->held_quiet_s, &plan->ballast, &number) == 3) {
+        plan->with_hq = number;
+        plan->without_held = false;
+        return true;
+    }
     if (sscanf(line, "load %lld", &load) == 1) {
         plan->load_ms = load;
         return true;
@@ -100,6 +108,7 @@ bool sim_plan_read(FILE *file, struct sim_plan *out_plan, int *out_line)
 
     memset(out_plan, 0, sizeof *out_plan);
     out_plan->listening = 1;
+    out_plan->without_held = true;
     for (*out_line = 1; fgets(line, sizeof line, file) != NULL; ++*out_line)
         if (!read_line(line, out_plan))
             return false;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sim_residents.c - Follow members through dissolutions and HQ's erasures. */
 #include "tests/sim/sim_residents.h"
+#include "tests/sim/sim_held.h"
 
 #include <string.h>
 
@@ -468,6 +469,8 @@ static void check_erased(const struct sim_resident *resident, unsigned feeds)
             sim_fail("the erasure of %s is reported as clean, and a file of %s has the name",
                      resident->name, world.nodes[i].code);
     }
+    if (erasure->clean)
+        sim_held_check_gone(resident->name);
 }
 
 static void check_resident(size_t k)

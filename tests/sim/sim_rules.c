@@ -90,7 +90,7 @@ void sim_check_served(int from, int to)
 
 /* --- erasure ------------------------------------------------------------------------------ */
 
-static bool is_sound(int origin)
+bool sim_is_sound(int origin)
 {
     /* What only a second daemon has is lost when it is stopped. */
     return !sim_has_second_daemon(origin) && !sim_lies(origin) && !sim_is_shut_out(origin) &&
@@ -101,7 +101,7 @@ static bool is_sound(int origin)
  * checks at the end apply then. */
 static bool has_one_history(int origin)
 {
-    return is_sound(origin) && !world.tainted[origin] && !world.restored[origin];
+    return sim_is_sound(origin) && !world.tainted[origin] && !world.restored[origin];
 }
 
 static uint8_t *read_store(const struct sim_node *sim, const char *name, size_t *out_size)
@@ -167,7 +167,7 @@ static bool file_tells_name(const uint8_t *bytes, size_t size, uint32_t generati
     return false;
 }
 
-static bool file_tells(const uint8_t *bytes, size_t size, const struct sim_op *op)
+bool sim_bytes_tell(const uint8_t *bytes, size_t size, const struct sim_op *op)
 {
     if (memmem(bytes, size, op->id, ID_SIZE) != NULL)
         return true;
@@ -201,7 +201,7 @@ bool sim_files_tell(int index, const struct sim_op *op)
         size_t size = 0;
         uint8_t *bytes = read_store(&world.nodes[index], store_files[i], &size);
 
-        found = bytes != NULL && file_tells(bytes, size, op);
+        found = bytes != NULL && sim_bytes_tell(bytes, size, op);
         free(bytes);
     }
     return found;
@@ -233,7 +233,7 @@ static void check_file(const struct sim_node *sim, const char *name)
             continue;
         if (bytes == NULL && (bytes = read_store(sim, name, &size)) == NULL)
             return;
-        if (file_tells(bytes, size, op))
+        if (sim_bytes_tell(bytes, size, op))
             sim_fail("%s says that nothing is left of a member of %s, and its file has it",
                      sim->code, world.nodes[op->origin].code);
     }
@@ -463,7 +463,7 @@ bool sim_rules_settled(void)
             return false;
     }
     for (size_t i = 0; i < world.op_count; i++)
-        if (world.ops[i].erasure != NOT_ERASED && is_sound(world.ops[i].origin) &&
+        if (world.ops[i].erasure != NOT_ERASED && sim_is_sound(world.ops[i].origin) &&
             !everybody_confirmed(&world.ops[i]))
             return false;
     return true;
@@ -486,7 +486,7 @@ void sim_explain_rules(void)
                       world.disk_is_gone[i] ? ", without a disk" : "");
     }
     for (size_t i = 0; i < world.op_count; i++)
-        if (world.ops[i].erasure != NOT_ERASED && is_sound(world.ops[i].origin) &&
+        if (world.ops[i].erasure != NOT_ERASED && sim_is_sound(world.ops[i].origin) &&
             world.nodes[world.ops[i].origin].node != NULL &&
             !everybody_confirmed(&world.ops[i]))
             sim_trace("erased of %s at %llu: purged %d, forgotten %d, stated %d, %s waits",
@@ -503,12 +503,12 @@ static void check_files(int index)
     for (size_t i = 0; i < world.op_count && !sim_failed(); i++) {
         const struct sim_op *op = &world.ops[i];
 
-        if (op->erasure != ERASED || !is_sound(op->origin))
+        if (op->erasure != ERASED || !sim_is_sound(op->origin))
             continue;
         if (bytes == NULL &&
             (bytes = read_store(&world.nodes[index], "data.mdb", &size)) == NULL)
             return;
-        if (file_tells(bytes, size, op))
+        if (sim_bytes_tell(bytes, size, op))
             sim_fail("something is left of a member of %s at %s", world.nodes[op->origin].code,
                      world.nodes[index].code);
     }
@@ -518,7 +518,7 @@ static void check_files(int index)
 /* Several losses can take every copy of a choice.  The node must then have an alarm. */
 static bool keeps_tiers(int origin)
 {
-    return is_sound(origin) && !(world.losses > 1 && world.restored[origin]);
+    return sim_is_sound(origin) && !(world.losses > 1 && world.restored[origin]);
 }
 
 /* A loss neither widens nor narrows a tier. */
@@ -526,7 +526,7 @@ static void check_choices(int index)
 {
     const struct tier_config *config = world.nodes[index].node->tier_config;
 
-    for (int field = 0; field < SIM_FIELDS && is_sound(index); field++) {
+    for (int field = 0; field < SIM_FIELDS && sim_is_sound(index); field++) {
         const struct sim_choice *choice = &world.choices[index][field];
         const int tier =
             (int)tiers_of_value(config, slice_of_text(sim_fields[field]), SLICE_NONE, false);

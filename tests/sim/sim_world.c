@@ -12,10 +12,12 @@
 #include "tests/sim/sim_applications.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_lines.h"
 #include "tests/sim/sim_replacements.h"
 #include "tests/sim/sim_residents.h"
 #include "tests/sim/sim_transfers.h"
+#include "tests/sim/sim_wrap.h"
 
 #define HEAL_MS 180000 /* by then all agree, without faults */
 #define QUIET_MS 20000 /* then nothing but beats and vectors moves */
@@ -107,6 +109,12 @@ bool sim_failed(void)
 bool sim_has(enum sim_fault fault)
 {
     return !world.healing && (world.plan.faults >> fault & 1);
+}
+
+bool sim_is_with_hq(int index)
+{
+    return index == 0 ||
+           (index < 64 && index < world.plan.nodes && (world.plan.with_hq >> index & 1));
 }
 
 bool sim_lies(int index)
@@ -310,6 +318,9 @@ static void act(const struct sim_action *action)
         break;
     case ACTION_RESTORE:
         sim_restore(action->a, action->b == 1, value);
+        break;
+    case ACTION_LOSE:
+        sim_held_lose(action);
         break;
     case ACTION_CLONE:
         sim_start_clone(action->a);
@@ -525,12 +536,14 @@ static bool come_to_rest(int64_t heal_until)
     sim_check_final(false);
     reissued = reissued_by_hq();
     sim_run_until(world.now_ms + 2000);
+    sim_held_begin_rest();
     messages = world.messages;
     too_many = messages_too_many();
     sim_run_until(world.now_ms + QUIET_MS);
     if (world.now_ms < heal_until &&
         ((world.tainted[0] && reissued_by_hq() != reissued) || sim_fork_owes_tally()))
         return false;
+    sim_held_check_rest();
     messages = world.messages - messages;
     /* A beat of each origin, two vectors of each node, over every link; where a feed is frozen
      * at two heads, vectors differ for ever and lead to hellos. */
@@ -609,6 +622,8 @@ void sim_begin(const struct sim_plan *plan, bool trace)
     sim_replacements_forget();
     sim_days_forget();
     sim_clocks_forget();
+    sim_held_forget();
+    sim_inodes_forget();
     world.node_count = plan->nodes;
     world.trace = trace;
     randombytes_set_implementation(&entropy);
