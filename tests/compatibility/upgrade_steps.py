@@ -44,8 +44,9 @@ def keep_papers(node_class, federation_class):
         vars(federation).setdefault("papers", []).append(text)
 
     def daemon(federation, *args, **options):
-        if args[:1] == ("restore",) and "--identity" not in args:
-            args, options["stdin"] = (*args, "--identity", "-"), "\n".join(vars(federation).get("papers", []))
+        if args[:1] == ("restore",) and "--identity" not in args and options.get("check", True):
+            args += ("--identity", "-")
+            options["stdin"] = "\n".join(vars(federation).get("papers", []))
         result = plain_daemon(federation, *args, **options)
         if args[:1] == ("init",):
             keep(federation, result[1])

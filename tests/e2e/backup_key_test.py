@@ -96,7 +96,8 @@ def test_a_chapter_makes_its_key():
         secret = waiting(fr)
         check(secret and not waiting(f.hq) and key_of(fr) is None, "only a chapter's key waits")
         code, _, error = fr.ctl("backup", f.dir + "/refused", check=False)
-        check(code == 1 and "keys backup" in error and not os.path.exists(f.dir + "/refused"), error)
+        check(code == 1 and "keys backup" in error and not os.path.exists(f.dir + "/refused"),
+              error)
         check(fr.ctl("backup", "--unencrypted", check=False)[0] == 2, "clear text in the series")
         check(b"Canary" in back_up(fr, "plain", "--unencrypted"), "no clear text on request")
         nightly = Path(fr.json("backup", "--due")["file"]).read_bytes()
@@ -126,7 +127,7 @@ def test_a_chapter_makes_its_key():
 
         fr.stop()
         os.rename(fr.dir, fr.dir + ".lost")
-        paper = shown.split("by hand:")[1].split("Print")[0].replace("#", "").replace("\r", "").lower()
+        paper = re.sub("[#\r]", "", shown.split("by hand:")[1].split("Print")[0]).lower()
         code, shown = at_terminal(paper.strip() + "\n\n", CHAPTERD, "restore", f.dir + "/sealed",
                                   "--dir", fr.dir, "--identity", "-")
         check(code == 0 and "Lyon" in fr.start().ctl("members", "show", ann)[1], shown)
@@ -143,8 +144,8 @@ def test_no_key_that_nobody_has():
         check(not waiting(fr) and lost["secret"] not in seen, "the waiting key was not replaced")
 
         def recovers():
-            f.hurry_until(lambda: fr.status()["node"]["state"] == "ok" and fr.feeds()["fr"][0] > epoch,
-                          4 * MENDED, "fr has recovered")
+            f.hurry_until(lambda: fr.status()["node"]["state"] == "ok"
+                          and fr.feeds()["fr"][0] > epoch, 4 * MENDED, "fr has recovered")
 
         def lose_the_disk():
             f.hq_has_all()
@@ -157,14 +158,15 @@ def test_no_key_that_nobody_has():
         f.daemon("restore", f.dir + "/early", "--dir", fr.dir)
         secret = waiting(fr.start())
         recovers()
-        check(secret not in seen and waiting(fr) == secret, "a restore without a key took the old one")
+        check(secret not in seen and waiting(fr) == secret, "the restored node took the old key")
         os.unlink(fr.dir + "/keys/backup")
         check(waiting(fr) not in (None, secret), "a deleted secret is still in use")
 
         for _ in range(5):  # each change is dated later, so the last is ahead of the clock
             fr.ctl("keys", "backup", "--replace")
         epoch = lose_the_disk()
-        fr = f.join("fr", listen=False, start=False, token=f.hq.json("chapters", "rekey", "fr")["token"])
+        token = f.hq.json("chapters", "rekey", "fr")["token"]
+        fr = f.join("fr", listen=False, start=False, token=token)
         f.hq.stop()
         saved = fr.start().json("keys", "backup")
         f.hq.start()

@@ -590,7 +590,8 @@ class Federation:
     def backup_contains(self, path, text):
         """Decrypt a backup, and look for the text."""
         with tempfile.TemporaryDirectory(dir=self.dir) as place:
-            code, _, error = self.daemon("restore", str(path), "--dir", place + "/node", check=False)
+            code, _, error = self.daemon("restore", str(path), "--dir", place + "/node",
+                                         check=False)
             check(code == 0 or not os.path.exists(path), error)
             return code == 0 and text.encode() in Path(place, "node/db/data.mdb").read_bytes()
 
@@ -606,7 +607,8 @@ class Federation:
                     if needle in rest + block:
                         return path
                     rest = block[-len(needle):]
-            if self.keeps_papers and re.search(r"/auto-[^/]*\.backup$", path) and self.backup_contains(path, text):
+            if (self.keeps_papers and re.search(r"/auto-[^/]*\.backup$", path)
+                    and self.backup_contains(path, text)):
                 return path
         return None
 

@@ -273,7 +273,8 @@ def test_a_store_that_is_cut_and_the_ways_back():
         check(code == 1, "exit %d" % code)
         ways = remedies(said)
         subprocess.run(ways["move"], check=True)
-        f.daemon(*(backup if word == "FILE" else word for word in ways["restore"][1:]), stdin=fr.paper)
+        f.daemon(*(backup if word == "FILE" else word for word in ways["restore"][1:]),
+                 stdin=fr.paper)
         fr.start()
         wait_until(lambda: fr.add(name="After")["ok"], MENDED, "fr writes again")
         check(names(fr) == everybody | {"After"}, "members are lost")

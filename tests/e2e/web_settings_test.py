@@ -180,7 +180,8 @@ def test_the_key_is_printed():
             browser.open("key")
             browser.sees("main", "No key is waiting")
         fr.ctl("backup", f.dir + "/file")
-        f.daemon("restore", f.dir + "/file", "--dir", f.dir + "/new", "--identity", "-", stdin=sheet)
+        f.daemon("restore", f.dir + "/file", "--dir", f.dir + "/new", "--identity", "-",
+                 stdin=sheet)
 
 
 def test_handover():
