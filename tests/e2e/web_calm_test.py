@@ -105,6 +105,7 @@ def look_at_the_table(browser):
 def export_and_import(browser, hidden):
     """Internal columns are hidden, and the file comes back unchanged and without a warning."""
     browser.open("settings")
+    browser.press("Backups on this computer")
     name, data = browser.download(lambda: browser.press("Download the member list"))
     header, *rows = rows_of(data)
     with zipfile.ZipFile(io.BytesIO(data)) as package:
