@@ -13,7 +13,7 @@
  *   4. the store's entries (store/entries.c)
  *   5. a BLAKE2b-256 hash of all the preceding bytes
  *
- * If the node has a backup key, these bytes are the plaintext of an age file
+ * Unless the user asks for clear text, these bytes are the plaintext of an age file
  * (proto/base/age.h). */
 #ifndef CHAPTERD_BACKUP_H
 #define CHAPTERD_BACKUP_H
