@@ -55,14 +55,12 @@ static void test_both_forms_of_a_printed_key_open_the_file(void **state)
     static struct age_identities found;
     struct age_key_pair key;
     struct byte_range plain;
-    char printed[1024] = "";
+    char printed[AGE_KEY_TEXT_SIZE];
     uint8_t text[7];
-    FILE *paper = fmemopen(printed, sizeof printed, "w");
 
     (void)state;
     begin_file(&key);
-    age_key_print(paper, &key);
-    assert_int_equal(fclose(paper), 0);
+    age_key_format(&key, printed);
     age_identities_parse(slice_of_text(printed), &found);
     assert_int_equal(found.count, 2);
     assert_memory_equal(found.keys[0], found.keys[1], AGE_KEY_SIZE);
