@@ -48,7 +48,7 @@ static enum status demote_web_origin(struct store_txn *txn)
                                                : status;
 }
 
-enum status last_backup_note_restore(const char *dir, int, uint64_t time_s)
+enum status last_backup_note_restore(const char *dir, uint64_t time_s)
 {
     CLEANUP(store_close) struct store *store = NULL;
     CLEANUP(store_abort) struct store_txn txn = { 0 };

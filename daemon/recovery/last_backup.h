@@ -24,7 +24,7 @@ void last_backup_note(struct node *node, const struct backup_facts *facts);
 /* Check whether the operator has said that a job copies every backup away. */
 bool last_backup_is_copied(const struct node *node);
 /* Record in a directory that was just restored when its backup was made. */
-enum status last_backup_note_restore(const char *dir, int, uint64_t time_s) MUST_CHECK;
+enum status last_backup_note_restore(const char *dir, uint64_t time_s) MUST_CHECK;
 enum status last_backup_put(struct store_txn *txn, const struct backup_facts *facts) MUST_CHECK;
 /* Call this after the roster is loaded. */
 enum status last_backup_load(struct node *node) MUST_CHECK;

@@ -210,7 +210,7 @@ static void look_node(struct check *check, const json_t *node, const json_t *fee
                  "chapterctl status");
 }
 
-/* Report the age of the last local backup.  The alarms, such as backup-unheld, decide the state. */
+/* Report the age of the last local backup.  An alarm, if any, decides the state. */
 static void look_backup(struct check *check, const json_t *backup)
 {
     char span[SPAN_TEXT_SIZE];

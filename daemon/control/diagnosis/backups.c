@@ -94,12 +94,12 @@ static void write_failure(struct node *node, struct mp_writer *writer)
     mp_map_end(writer, map);
 }
 
-/* Return "" if no backup is due. */
+/* Return NULL if no backup is due. */
 static const char *reason_of(struct node *node)
 {
     if (auto_backup_keeps_failing(node))
         return "failing";
-    return held_is_overdue(node) ? "unheld" : "";
+    return held_is_overdue(node) ? "unheld" : NULL;
 }
 
 void backups_write(struct node *node, struct mp_writer *writer)
@@ -110,7 +110,7 @@ void backups_write(struct node *node, struct mp_writer *writer)
 
     const size_t map = mp_map_begin(writer);
     value_write_key_uint_if(writer, "age_seconds", is_dated, age_s);
-    mp_write_key_bool(writer, "due", reason[0] != '\0');
+    mp_write_key_bool(writer, "due", reason != NULL);
     if (auto_backup_has_failed(node)) {
         mp_write_text(writer, "failure");
         write_failure(node, writer);
