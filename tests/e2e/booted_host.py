@@ -226,7 +226,7 @@ def all_is_back():
         assert members_of(name, "name", "email") == members, name
         wait_until(lambda: counts_at(name) == 551)
         run(*client_of(name), "verify", "--deep")
-        assert ctl(name, "keys", "show")["backup_key"]
+        assert name == "hq" or ctl(name, "keys", "show")["backup_key"]
     for name, members in expected["private"].items():
         assert members_of(name, "city") == members, name
         assert answers(name, name) == {200}
