@@ -273,7 +273,7 @@ void holders_on_list(struct node *node, struct link *link, struct slice message)
     held->is_answered = true;
     held->peers[link->peer].is_same_machine = list.is_same_machine;
     held->stored.hq_holders = list.holders;
-    strcpy(held->stored.holders[0].code, "hq");
+    memcpy(held->stored.holders[0].code, "hq", sizeof "hq");
     held->stored.holders[0].is_same_machine = list.is_same_machine;
     for (size_t i = 1; i < held->owner_count; i++) {
         struct held_owner *owner = held->owners[i];

@@ -108,7 +108,7 @@ static uint64_t size_allowed(const struct node *node, const char *code)
                HELD_PART_SIZE_MAX);
 }
 
-/* Check the sender's daily limit, and that `size` more bytes leave room for automatic backups. */
+/* Check the sender's daily limit, and that `size` more bytes leave room for local backups. */
 static enum held_outcome admit_bytes(struct node *node, const struct link *link, uint64_t size,
                                      uint64_t charged)
 {

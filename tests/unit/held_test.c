@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* held_test.c - Test which held file descends from which, and the pace at which they are sent. */
+/* held_test.c - Test which held file descends from which, and the pace of sending them. */
 #include "daemon/core/held_pace.h"
 #include "proto/held.h"
 

@@ -15,6 +15,7 @@
 #include "proto/base/date.h"
 
 #define START_MS 60000 /* a computer that was switched off gets this long to send its changes */
+#define TRAFFIC_MB 5   /* what the limits of core/held_pace.c allow in a day */
 #define NEWS_S (7ull * DATE_SECONDS)
 
 #define COPY_REMEDY                                                                            \
@@ -201,6 +202,6 @@ void held_add_notices(struct node *node, struct listing *notices)
     alarm_add(notices, ALARM("holds-hq-backup", .count = megabytes),
               "if your connection is metered: chapterctl chapters backup hq --decline",
               "this chapter holds HQ's encrypted backup. That takes up to %llu MB on its disk, "
-              "and about as much traffic on a day on which somebody is erased.",
-              megabytes);
+              "and up to about %llu MB of traffic on a busy day.",
+              megabytes, megabytes > TRAFFIC_MB ? megabytes : TRAFFIC_MB);
 }

@@ -77,57 +77,61 @@ enum status control_held_list(struct request *request, struct mp_writer *writer)
 
 /* --- one file ----------------------------------------------------------------------------- */
 
+static const char *name_hq_holders(const struct node *node, char out[CONTROL_TEXT_SIZE])
+{
+    const struct held_codes *holders = &node->held->stored.hq_holders;
+
+    out[0] = '\0';
+    for (size_t i = 0; i < holders->count; i++)
+        if (strcmp(holders->codes[i], node->self->code) != 0)
+            text_add(out, CONTROL_TEXT_SIZE, "%s%s (%s)",
+                     out[0] == '\0' ? "ask a chapter that holds HQ's backup: " : ", ",
+                     holders->codes[i], roster_name_of(node, holders->codes[i]));
+    if (out[0] != '\0')
+        return out;
+    return holders->count == 0 ? "ask the other chapters" : "wait until HQ has sent it";
+}
+
 static enum status name_holders(struct request *request, const char *code)
 {
     const struct node *node = request->node;
-    const struct held_codes *holders = &node->held->stored.hq_holders;
     const struct roster_node *place = roster_find(node, code);
-    char remedy[CONTROL_TEXT_SIZE] = "ask HQ, which holds each chapter's backup";
-    const char *separator = "";
+    const char *remedy = "ask HQ, which holds each chapter's backup";
+    char text[CONTROL_TEXT_SIZE];
 
-    if (strcmp(code, "hq") != 0 && place == NULL)
+    if (strcmp(code, "hq") == 0)
+        remedy = name_hq_holders(node, text);
+    else if (place == NULL)
         return request_unknown_chapter(request, code);
-    if (strcmp(code, "hq") == 0) {
-        (void)snprintf(remedy, sizeof remedy, "%s",
-                       holders->count == 0 ? "ask the other chapters"
-                       : holders->count == 1 && held_codes_have(holders, node->self->code)
-                           ? "wait until HQ has sent it"
-                           : "ask a chapter that holds HQ's backup: ");
-        for (size_t i = 0; i < holders->count; i++) {
-            if (strcmp(holders->codes[i], node->self->code) == 0)
-                continue;
-            text_add(remedy, sizeof remedy, "%s%s (%s)", separator, holders->codes[i],
-                     roster_name_of(node, holders->codes[i]));
-            separator = ", ";
-        }
-    } else if (place->entry.state == CHAPTER_REVOKED) {
-        strcpy(remedy, "none; the backup was deleted when the chapter was revoked");
-    } else if (node->self->is_hq) {
-        strcpy(remedy,
-               "a chapter sends it within minutes of connecting, from version 2.0.0 on");
-    }
+    else if (place->entry.state == CHAPTER_REVOKED)
+        remedy = "none; the backup was deleted when the chapter was revoked";
+    else if (node->self->is_hq)
+        remedy = "a chapter sends it within minutes of connecting, from version 2.0.0 on";
     return request_error(request, NOT_FOUND, remedy, "this node holds no backup of %s", code);
 }
 
-static enum status find_file(struct request *request, enum shelf_slot slot,
-                             struct held_owner **out_owner)
+/* Return the owner if its file is here.  Otherwise set the error, whose status is NOT_FOUND. */
+static struct held_owner *find_file(struct request *request, enum shelf_slot slot)
 {
     const char *code = ARGUMENT(request, chapter)->code;
     struct held_owner *owner = held_find_owner(request->node, code);
 
-    if (owner == NULL || owner == held_own(request->node))
-        return name_holders(request, code);
-    *out_owner = owner;
+    if (owner == NULL || owner == held_own(request->node)) {
+        (void)name_holders(request, code);
+        return NULL;
+    }
     if (owner->shelf.slots[slot] != NULL)
-        return OK;
-    if (slot == SHELF_EARLIER)
-        return request_error(request, NOT_FOUND,
-                             "only a file that was set aside is an earlier one",
-                             "this node holds no earlier backup of %s", code);
+        return owner;
     if (owner->shelf.slots[SHELF_EARLIER] != NULL)
-        return request_error(request, NOT_FOUND, "add --earlier",
-                             "this node holds only an earlier backup of %s", code);
-    return name_holders(request, code);
+        (void)request_error(request, NOT_FOUND, "add --earlier",
+                            "this node holds only an earlier backup of %s", code);
+    else if (owner->shelf.slots[SHELF_NEWEST] != NULL)
+        (void)request_error(request, NOT_FOUND,
+                            "only a file that was set aside is an earlier one",
+                            "this node holds no earlier backup of %s", code);
+    else
+        (void)name_holders(request, code);
+    return NULL;
 }
 
 static enum shelf_slot slot_of(const struct request *request)
@@ -149,11 +153,10 @@ static enum status cannot_read(struct request *request)
 enum status control_held_get(struct request *request, struct mp_writer *writer)
 {
     char name[CODE_SIZE + 32], date[DATE_TEXT_SIZE], version[2 * HASH_SIZE + 1];
-    struct held_owner *owner = NULL;
-    const enum status status = find_file(request, slot_of(request), &owner);
+    struct held_owner *owner = find_file(request, slot_of(request));
 
-    if (status != OK)
-        return status;
+    if (owner == NULL)
+        return NOT_FOUND;
     if (shelf_check(&owner->shelf, slot_of(request)) != OK) {
         holding_report(request->node, owner);
         return cannot_read(request);
@@ -177,11 +180,10 @@ enum status control_held_read(struct request *request, struct mp_writer *writer)
 {
     const uint64_t limit = ARGUMENT(request, limit)->number;
     char version[2 * HASH_SIZE + 1];
-    struct held_owner *owner = NULL;
-    const enum status status = find_file(request, slot_of(request), &owner);
+    struct held_owner *owner = find_file(request, slot_of(request));
 
-    if (status != OK)
-        return status;
+    if (owner == NULL)
+        return NOT_FOUND;
     const struct shelved *file = owner->shelf.slots[slot_of(request)];
 
     if (limit == 0 || limit > PIECE_SIZE_MAX)
@@ -210,11 +212,10 @@ enum status control_held_read(struct request *request, struct mp_writer *writer)
 
 enum status control_held_drop(struct request *request, struct mp_writer *writer)
 {
-    struct held_owner *owner = NULL;
-    const enum status status = find_file(request, SHELF_EARLIER, &owner);
+    struct held_owner *owner = find_file(request, SHELF_EARLIER);
 
-    if (status != OK)
-        return status;
+    if (owner == NULL)
+        return NOT_FOUND;
     shelf_drop(&owner->shelf, SHELF_EARLIER);
     if (owner->shelf.slots[SHELF_EARLIER] != NULL)
         return request_error(request, IO, "check the disk (dmesg)",
