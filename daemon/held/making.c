@@ -7,6 +7,8 @@
 #include "daemon/io/place.h"
 #include "daemon/records/horizon_age.h"
 #include "daemon/records/today.h"
+#include "daemon/trust/hq_keys.h"
+#include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/trust/standing.h"
 #include "daemon/turn/backup.h"
@@ -32,10 +34,13 @@ static uint64_t short_hash(const void *bytes, size_t size, const uint8_t *key)
     return hash;
 }
 
-/* The order of the feeds changes with a restart, so their hashes are added. */
+/* The order of the feeds changes with a restart, so their hashes are added.  A restored chapter
+ * has no roster, and finds HQ only by the address and the keys that it has stored. */
 static uint64_t hash_contents(const struct node *node, uint64_t edits)
 {
-    uint64_t sum = edits;
+    const char *address = node->self->hq_address;
+    uint64_t sum = edits + node->hq_keys->count + node->roster->key_notice.serial +
+                   short_hash(address, strlen(address), node->self->federation);
 
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const struct feed_mark *all = feeds_mark(node, i, TIER_FEDERATION);

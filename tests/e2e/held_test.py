@@ -108,6 +108,12 @@ def test_a_lost_laptop():
         f.verify_all()
         equal(files(f.hq)["fr"]["earlier"], None)
 
+        f.hq.ask("keys.rotate", recovery=f.recovery_key)
+        f.hurry_to(f.now() + 40)
+        f.all_held()
+        restore(fr, f.fetch(f.hq, "fr"))
+        f.all_held()
+
         f.hq.stop()
         add(fr, "Ida Graf")
         f.hurry_to(f.now() + 2)
