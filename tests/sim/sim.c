@@ -242,6 +242,8 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_NEVER_LOSES_HQ] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_BEAT_NOT_FLOODED] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_HELLO_BEGINS_ROUND] = SIM_CASES "/idle-beside-a-restarting-chapter.plan",
+    [BUG_WORSE_FILE_REPLACES] = SIM_CASES "/older-backup-after-a-held-file.plan",
+    [BUG_HELD_FILE_NOT_AWAITED] = SIM_CASES "/erased-from-a-held-file.plan",
 };
 
 static bool shows_in_case(enum bug bug)
