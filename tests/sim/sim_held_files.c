@@ -48,7 +48,7 @@ const char *sim_held_keep_paper(int index)
         if (strcmp(kept->texts[i], key.identity) == 0)
             return kept->texts[i];
     ASSERT(kept->count < PAPERS_MAX);
-    return strcpy(kept->texts[kept->count++], key.identity);
+    return memcpy(kept->texts[kept->count++], key.identity, AGE_IDENTITY_SIZE);
 }
 
 bool sim_held_open(int owner, int fd, struct backup *backup)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sim_inodes.c - Give files the same identity in every run of a plan.
  *
- * The store records its data file's inode, birth time and disk (daemon/io/store/marker.c).  A held
- * backup includes them, so the real values would change its compressed size from run to run.  The
- * linker's --wrap directs the daemon's calls here. */
+ * The store records its data file's inode, birth time and disk (daemon/io/store/marker.c).  A
+ * held backup includes them, so the real values would change its compressed size from run to
+ * run.  The linker's --wrap directs the daemon's calls here. */
 #include <errno.h>
 #include <stdint.h>
 #include <string.h>
