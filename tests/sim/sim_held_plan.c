@@ -61,17 +61,16 @@ static void add_erasure(struct sim_plan *plan, uint64_t *dice)
 void sim_held_draw(struct sim_plan *plan, uint64_t allowed)
 {
     uint64_t dice = sim_mix(plan->seed, 61);
-    const uint32_t kind = sim_held_always ? 0 : below(&dice, 8);
-    const bool is_drawn = kind == 0;
+    const bool is_drawn = sim_held_always || below(&dice, 8) == 0;
 
     if (plan->compress != 0) /* a trial measures the traffic with the real pause */
         return;
-    plan->without_held = kind > 1; /* held files would double the cost of every seed */
-    plan->held_quiet_s = is_drawn ? 1 : 4;
-    if (below(&dice, 5) == 0)
-        plan->with_hq = sim_dice(&dice) & ~1ull;
+    plan->without_held = !is_drawn; /* held files multiply the cost of a seed */
     if (!is_drawn)
         return;
+    plan->held_quiet_s = 1;
+    if (below(&dice, 5) == 0)
+        plan->with_hq = sim_dice(&dice) & ~1ull;
     if (below(&dice, 2) == 0 && !(plan->faults >> FAULT_MAP_FULL & 1))
         plan->ballast = 40000;
     if (!(plan->faults & (FAULTS_OF_REPLACEMENTS | 1ull << FAULT_TRANSFER)))
