@@ -9,6 +9,7 @@
 #include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/backup.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
@@ -20,6 +21,8 @@
 #include <fcntl.h>
 #include <sys/param.h>
 
+#define PAUSE_MS 1000
+#define PAUSE_MAX_MS 3600000
 #define SIZE_ALLOWED ((uint64_t)64 << 20) /* unless the owner's feed may be larger */
 
 static const char *sender_of(const struct node *node, const struct held_owner *owner)
@@ -175,12 +178,33 @@ static void give_up(struct node *node, const struct link *link, struct held_owne
     held_due_now(node);
 }
 
+/* On a slow line, the members' changes come first.  HQ shares a line only with the sender. */
+static bool must_pause(const struct node *node, const struct link *link,
+                       const struct held_owner *owner)
+{
+    if (turn_now(node) > owner->coming_ms + PAUSE_MAX_MS)
+        return false;
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++)
+        for (int i = 0; i < TIERS_PUBLISHED; i++) {
+            const struct replica_pull *pull = &node->feeds->list[feed]->replica.pull[i];
+
+            if (pull->active && (!node->self->is_hq || pull->peer == link->peer))
+                return true;
+        }
+    return false;
+}
+
 /* Ask for the next piece of the file that is coming, or finish it. */
 static void go_on(struct node *node, const struct link *link, struct held_owner *owner)
 {
     const struct held_label *label = &owner->shelf.slots[SHELF_COMING]->label;
     enum status status = OK;
 
+    owner->is_paused = must_pause(node, link, owner);
+    if (owner->is_paused) {
+        held_due_at(node, turn_now(node) + PAUSE_MS);
+        return;
+    }
     for (int i = 0; i < HELD_PARTS && status == OK; i++) {
         const struct held_part *part = &label->parts[i];
         bool is_finished = false;
@@ -241,6 +265,8 @@ void holding_on_offer(struct node *node, struct link *link, struct slice message
     }
     const enum held_outcome outcome = admit(node, link, owner, &label);
 
+    if (owner->shelf.slots[SHELF_COMING] == NULL || owner->coming_ms == 0)
+        owner->coming_ms = turn_now(node);
     if (outcome != HELD_AT_REST)
         give_up(node, link, owner, outcome);
     else if (has_label(&owner->shelf, SHELF_COMING, bytes) ||
@@ -336,9 +362,12 @@ void holding_turn(struct node *node)
             shelf_drop(&owner->shelf, SHELF_EARLIER);
             send_receipt(node, held_link_to(node, sender_of(node, owner)), owner, HELD_AT_REST);
         }
-        if (slots[SHELF_COMING] != NULL &&
-            (link = held_link_to(node, sender_of(node, owner))) != NULL &&
-            held_retry_take(node, &owner->stall))
+        if (slots[SHELF_COMING] == NULL ||
+            (link = held_link_to(node, sender_of(node, owner))) == NULL)
+            continue;
+        if (owner->is_paused)
+            go_on(node, link, owner);
+        else if (held_retry_take(node, &owner->stall))
             send_receipt(node, link, owner, HELD_UNFINISHED);
     }
 }

@@ -30,6 +30,8 @@ struct held_owner {
     struct shelf shelf;
     struct held_route routes[HELD_HOLDERS_MAX]; /* in the order of the holders */
     bool is_checked;         /* the newest file has been read since the daemon started */
+    bool is_paused;          /* the file that is coming waits for the members' changes */
+    int64_t coming_ms;       /* since when a file has been coming */
     struct held_retry stall; /* while a file is coming */
 };
 

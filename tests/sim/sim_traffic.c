@@ -5,7 +5,6 @@
 #include <zstd.h>
 
 #include "daemon/turn/feeds.h"
-#include "tests/sim/sim_held.h"
 #include "tests/sim/sim_lines.h"
 
 #define SLACK_MS 20000         /* to connect, greet and measure the line */
@@ -68,19 +67,6 @@ static int64_t needed_ms(int origin, int slow)
     return (int64_t)size * 1000 / rates[origin == slow ? SIM_UP : SIM_DOWN];
 }
 
-/* Held backups share the line.  Allow the time for one file in the transfer's direction. */
-static int64_t held_ms(int origin, int slow)
-{
-    const uint32_t rate =
-        world.nodes[slow].line.bytes_per_s[origin == slow ? SIM_UP : SIM_DOWN];
-    const int owner = origin == slow ? slow : 0;
-    const struct shelf *shelf = sim_held_shelf(owner, owner);
-
-    return rate != 0 && shelf != NULL && shelf->slots[SHELF_NEWEST] != NULL
-               ? (int64_t)shelf_file_size(shelf->slots[SHELF_NEWEST]) * 1000 / rate
-               : 0;
-}
-
 static bool has_arrived(int origin)
 {
     const struct node_feed *own = feed_at(origin, origin);
@@ -111,7 +97,7 @@ void sim_traffic_await(int origin, int slow)
     if (world.nodes[slow].line.flap_every_ms != 0) /* each cut loses a handshake and a chunk */
         allowed += allowed / 2;
     while (!has_arrived(origin) && !sim_failed()) {
-        if (world.now_ms - began_ms > allowed + held_ms(origin, slow))
+        if (world.now_ms - began_ms > allowed)
             sim_fail("the feed of %s has not arrived after %lld s, and its bytes need %lld s",
                      world.nodes[origin].code, (long long)allowed / 1000,
                      (long long)needed / 1000);
