@@ -213,6 +213,8 @@ int uuid_compare(const void *a, const void *b);
 void uuid_mark_v8(uint8_t id[ID_SIZE]);
 /* Make a UUIDv7 (RFC 9562) from the wall clock in milliseconds and 10 random bytes. */
 void uuid_make_v7(uint64_t time_ms, const uint8_t random[10], uint8_t out_id[ID_SIZE]);
+/* Return when the id was made, if it is a UUIDv7 and therefore says so, or else 0. */
+uint64_t uuid_time_ms(const uint8_t id[ID_SIZE]);
 /* A generator of ascending ids, so that a table sorted by id grows at its end.  Ids ascend even
  * within one millisecond and when the clock goes back (RFC 9562, 6.2, method 2).  Start with a
  * zeroed struct, and pass fresh random bytes to each call. */

@@ -103,6 +103,15 @@ void uuid_make_v7(uint64_t time_ms, const uint8_t random[10], uint8_t out_id[ID_
     out_id[8] = (uint8_t)(0x80 | (out_id[8] & 0x3f));
 }
 
+uint64_t uuid_time_ms(const uint8_t id[ID_SIZE])
+{
+    uint64_t time_ms = 0;
+
+    for (int i = 0; i < 6 && id[6] >> 4 == 7; i++)
+        time_ms = time_ms << 8 | id[i];
+    return time_ms;
+}
+
 /* The counter starts at this one of the ten random bytes, after the version and variant. */
 #define UUID_COUNTER_AT 3
 

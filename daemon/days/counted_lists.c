@@ -232,7 +232,6 @@ static enum status add_changed(struct making *making, struct counted_entry entry
 static enum status add_present(void *context, const struct counted_member *member)
 {
     struct making *making = context;
-    int32_t joined = 0;
 
     if (!member->counts)
         return OK;
@@ -259,8 +258,8 @@ static enum status add_present(void *context, const struct counted_member *membe
         add_entry(making, entry, member);
         return OK;
     }
-    (void)date_parse(history_text(member->values, "joined"), &joined);
-    return making->has_opening || joined >= making->terms->date
+    return making->has_opening ||
+                   counting_came_later(member->id, member->values, making->terms->date)
                ? OK
                : add_changed(making, entry, member, member->seq);
 }

@@ -61,6 +61,14 @@ bool counting_is_member(struct node *node, const struct change *row)
            link_facts_person(node, hq_id).status == MEMBER_ACTIVE;
 }
 
+/* A member who is added by hand need not have a join date. */
+bool counting_came_later(const uint8_t id[ID_SIZE], const struct slice values[TIERS_ALL],
+                         int32_t date)
+{
+    return join_dates_of(values) >= date ||
+           uuid_time_ms(id) / 1000 >= (uint64_t)date_midnight(date);
+}
+
 /* Take back a joining, a lapse or a death that has come after the count. */
 static enum member_status status_at_count(const struct change *row, enum member_status status,
                                           const struct tally *tally, int32_t grace_days)
@@ -70,7 +78,7 @@ static enum member_status status_at_count(const struct change *row, enum member_
 
     if (row->seq <= tally->seq)
         return status;
-    if (join_dates_of(values) >= tally->date)
+    if (counting_came_later(row->id, values, tally->date))
         return MEMBER_PENDING;
     if (status == MEMBER_LAPSED && !ends_before(values, "expires", tally->date - grace_days))
         return MEMBER_ACTIVE;

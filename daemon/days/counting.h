@@ -81,5 +81,8 @@ enum status counting_past_grace(struct node *node, uint32_t feed,
  * a share. */
 enum status counting_estimate(struct node *node, uint32_t feed, const struct day_terms *terms,
                               struct breakdown *out) MUST_CHECK;
+/* Check whether a member whose row is newer than a tally came only after its date began. */
+bool counting_came_later(const uint8_t id[ID_SIZE], const struct slice values[TIERS_ALL],
+                         int32_t date);
 
 #endif

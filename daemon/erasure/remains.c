@@ -402,16 +402,6 @@ static enum status find_imports(const struct remains_search *search)
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Return when a member was added, if the id is a UUIDv7 and therefore says so, or else 0. */
-static uint64_t added_ms(const uint8_t id[ID_SIZE])
-{
-    uint64_t time_ms = 0;
-
-    for (int i = 0; i < 6 && id[6] >> 4 == 7; i++)
-        time_ms = time_ms << 8 | id[i];
-    return time_ms;
-}
-
 static enum status find_backups(const struct remains_search *search)
 {
     const struct remain remain = {
@@ -429,7 +419,7 @@ static enum status find_backups(const struct remains_search *search)
 
     while ((status = files_next_backup(&search->node->turn->txn, key, &backup)) == OK) {
         if (backup.purged >= search->report->seq ||
-            backup.time_ms < added_ms(search->here.member))
+            backup.time_ms < uuid_time_ms(search->here.member))
             continue;
         (void)date_format((int32_t)(backup.time_ms / 1000 / DATE_SECONDS), date);
         if (count++ < LISTED_MAX) {

@@ -7,7 +7,7 @@ from applying import approve, linked, sign_up
 from dated import Dated
 from days_test import bytes_of, column, equal, refused
 from dues_linked_test import RATES, by_chapter
-from federation import BIN, main
+from federation import BIN, check, main
 from former import former_programs
 from homes_test import homes_of_voters, join
 from hq_restore_test import back_up, recover, restore
@@ -97,8 +97,8 @@ def test_a_restore_loses_the_notes():
     with Dated(begins="2031-12-20 12:00") as f:
         hq, de, fr = f.hq, f.join("de"), f.join("fr")
         hq.ctl("members", "year", "grace_days=0")
-        for date in DAY, later:
-            hq.ctl("days", "declare", date, *RATES)
+        hq.ctl("days", "declare", DAY, *RATES)
+        hq.ctl("days", "declare", later, "--for", "election", *RATES)
         at_de = {name: linked(de, sign_up(hq, name, "de", **PAID))["id"]
                  for name in ("Approved", "After")}
         join(f, "Lapses", fr, expires="2032-01-02")
@@ -114,6 +114,7 @@ def test_a_restore_loses_the_notes():
         f.signed(DAY, missing=["de"])
         f.pass_to(later + " 09:00")
         f.signed(later, missing=["de"])
+        undated = hq.json("members", "add", "name=Undated", "email=undated@example.org")["id"]
         f.agree()
         restore(f, backup)
         recover(f)
@@ -122,6 +123,8 @@ def test_a_restore_loses_the_notes():
         f.signed(later)
         hq.ctl("members", "edit", dies, "deceased=yes")
         join(f, "New", fr, joined=later, **PAID)
+        listed = hq.ctl("roll", "export", later, "--all", check=False)[1]
+        check(leaves in listed and undated not in listed, "the voters: " + listed)
         hq.ctl("days", "close", DAY)
         f.agree()
         for node in hq, de:
