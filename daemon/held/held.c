@@ -34,9 +34,18 @@ void held_close(struct node *node)
     held_state_done(node);
 }
 
+/* A restored owner offers nothing until it has recovered, but should know what is held. */
 void held_greet(struct node *node, const struct link *link)
 {
-    if (link->peer == NO_PEER || strcmp(held_code_of(node, link), "hq") != 0)
+    const char *code = link->peer == NO_PEER ? "" : held_code_of(node, link);
+    struct held_owner *owner = held_find_owner(node, code);
+
+    if (owner != NULL && owner->shelf.slots[SHELF_NEWEST] != NULL &&
+        (node->self->is_hq || strcmp(code, "hq") == 0)) {
+        sending_check(node, owner);
+        holding_report(node, owner);
+    }
+    if (strcmp(code, "hq") != 0)
         return;
     holders_announce(node);
     sending_ask_again(node, 0);

@@ -5,6 +5,7 @@
 #include "daemon/held/job.h"
 #include "daemon/held/sending.h"
 #include "daemon/io/place.h"
+#include "daemon/records/day_start.h"
 #include "daemon/records/horizon_age.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/hq_keys.h"
@@ -52,12 +53,14 @@ static uint64_t hash_contents(const struct node *node, uint64_t edits)
     return sum;
 }
 
-static uint64_t hash_keys(const struct node *node, const char *key)
+/* Hash what must not wait for credit.  A file with former keys or of a closed epoch is of little
+ * use, and no other node has what this one noted on a count date. */
+static uint64_t hash_urgent(const struct node *node, const char *key)
 {
     const struct identity *identity = &node->self->identity;
 
     return short_hash(key, strlen(key), identity->sign.public_key) +
-           feeds_own_mark(node)->epoch +
+           feeds_own_mark(node)->epoch + ((uint64_t)node->day_start->last << 32) +
            short_hash(identity->curve_public, KEY_SIZE, identity->sign.public_key);
 }
 
@@ -67,25 +70,24 @@ static void wait_since(uint64_t *waiting_s, uint64_t since_s)
         *waiting_s = since_s;
 }
 
-/* A change from before the start has had its pause.  A file with former keys or of a closed
- * epoch is of little use, so its replacement does not wait for credit either. */
-static void note_changes(struct node *node, uint64_t contents, uint64_t keys, uint64_t now_s)
+/* A change from before the start has had its pause. */
+static void note_changes(struct node *node, uint64_t contents, uint64_t urgent, uint64_t now_s)
 {
     struct held *held = node->held;
     struct held_stored *stored = &held->stored;
-    const bool has_file = stored->keys != 0;
+    const bool has_file = stored->urgent != 0;
     const bool is_first_look = held->seen == 0;
     uint64_t since_s = now_s;
 
     if (is_first_look)
-        held->seen = stored->contents + stored->keys;
-    if (contents + keys == held->seen && !held->has_written)
+        held->seen = stored->contents + stored->urgent;
+    if (contents + urgent == held->seen && !held->has_written)
         return;
     if (has_file && is_first_look && !held->has_written)
         since_s = now_s - HELD_BUSY_S;
-    if (has_file && keys != stored->keys && held->job == NULL)
+    if (has_file && urgent != stored->urgent && held->job == NULL)
         since_s = now_s - HELD_BEHIND_S;
-    held->seen = contents + keys;
+    held->seen = contents + urgent;
     held->has_written = false;
     held->changed_ms = turn_now(node);
     wait_since(&stored->waiting_s, since_s);
@@ -192,8 +194,8 @@ void making_begin(struct node *node)
         fail(node, status);
     } else {
         held->next_contents = hash_contents(node, edits);
-        held->next_keys = hash_keys(node, key);
-        held->seen = held->next_contents + held->next_keys;
+        held->next_urgent = hash_urgent(node, key);
+        held->seen = held->next_contents + held->next_urgent;
         held->next_waiting_s = 0;
         held->has_written = false;
         held_due_at(node, turn_now(node) + POLL_MS);
@@ -220,7 +222,7 @@ static void finish(struct node *node, uint64_t now_s)
     if (is_base)
         stored->pace.base_s = now_s;
     stored->contents = held->next_contents;
-    stored->keys = held->next_keys;
+    stored->urgent = held->next_urgent;
     stored->waiting_s = held->next_waiting_s;
     held->decided = HELD_SEND_NOTHING;
     held->failure = (struct held_retry){};
@@ -254,7 +256,7 @@ void making_turn(struct node *node)
     if (txn == NULL || store_last_history(txn, &edits) != OK ||
         backup_key_of_paper(node, txn, key) != OK)
         return;
-    note_changes(node, hash_contents(node, edits), hash_keys(node, key), now_s);
+    note_changes(node, hash_contents(node, edits), hash_urgent(node, key), now_s);
     if (held_job_runs(node)) {
         held_due_at(node, turn_now(node) + POLL_MS);
         return;

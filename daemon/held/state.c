@@ -28,9 +28,10 @@
     X(version.epoch)                                                                           \
     X(version.serial)                                                                          \
     X(version.resumed)                                                                         \
-    X(contents) X(keys) X(waiting_s) X(unheld_s) X(pace.differences.used)                      \
-        X(pace.differences.at_ms) X(pace.bases.used) X(pace.bases.at_ms) X(pace.base_s)        \
-            X(holding_s)
+    X(contents)                                                                                \
+    X(urgent)                                                                                  \
+    X(waiting_s) X(unheld_s) X(pace.differences.used) X(pace.differences.at_ms)                \
+        X(pace.bases.used) X(pace.bases.at_ms) X(pace.base_s) X(holding_s)
 #define STORED_COUNT (13 + 4)
 
 /* --- the stored part ---------------------------------------------------------------------- */

@@ -46,7 +46,7 @@ struct held_holder {
 
 struct held_stored {
     struct held_version version; /* of the newest file that was begun */
-    uint64_t contents, keys;     /* hashes of the state in the newest file */
+    uint64_t contents, urgent;   /* hashes of the state in the newest file */
     uint64_t waiting_s;          /* the oldest change that this file lacks; 0: none */
     uint64_t unheld_s;           /* the oldest change that no other machine has; 0: none */
     struct held_pace pace;
@@ -82,7 +82,7 @@ struct held {
     bool has_written;       /* a request has changed the store since then */
     int64_t changed_ms;
     uint64_t next_waiting_s; /* the oldest change that the running job may miss */
-    uint64_t next_contents, next_keys;
+    uint64_t next_contents, next_urgent;
     struct held_retry failure;
     enum status failed; /* why the last job made no file */
 };

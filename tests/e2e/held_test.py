@@ -44,6 +44,8 @@ def restore(node, path):
     node.federation.daemon("restore", path, "--dir", node.dir)
     node.start()
     if node.code == "hq":
+        node.federation.hurry_until(lambda: {x["time"][:10] for x in held(node)["holders"]}
+                                    == {"2031-07-01"}, MENDED, "the holders say what they have")
         restores.recover(node)
     node.federation.hurry_until(lambda: node.status()["node"]["state"] == "ok", MENDED, "recovery")
 
@@ -150,6 +152,11 @@ def test_a_lost_hq():
         holders_are("de", "fr", "lu")
 
         f.hq.ctl("keys", "rotate")
+        f.all_held()
+        count = len(written(f.hq))
+        f.pass_to("2031-07-01 00:00:05")
+        f.signed("2031-07-01")
+        f.hurry_until(lambda: len(written(f.hq)) > count, 5, "a count is held at once")
         f.all_held()
         equal(f.files_contain("fr", NOTE), None)
         f.hq.kill()
