@@ -53,8 +53,8 @@ static uint64_t hash_contents(const struct node *node, uint64_t edits)
     return sum;
 }
 
-/* Hash what must not wait for credit.  A file with former keys or of a closed epoch is of little
- * use, and no other node has what this one noted on a count date. */
+/* Hash what must not wait for credit.  A file with former keys or of a closed epoch is of
+ * little use, and no other node has what this one noted on a count date. */
 static uint64_t hash_urgent(const struct node *node, const char *key)
 {
     const struct identity *identity = &node->self->identity;
