@@ -27,8 +27,7 @@ static enum status store_key(struct request *request, const char *name, struct s
     if ((status = turn_check(node, store_put_meta(txn, name, recipient))) != OK)
         return status;
     node->pending_work->backup_key_saved = true;
-    log_event(LOG_NOTICE, "event=backup_key_set key=%.*s uid=%lld", (int)recipient.size,
-              (const char *)recipient.data, (long long)request->uid);
+    log_event(LOG_NOTICE, "event=backup_key_set uid=%lld", (long long)request->uid);
     const size_t map = mp_map_begin(writer);
     value_write_key_text(writer, "backup_key", recipient);
     mp_map_end(writer, map);
