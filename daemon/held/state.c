@@ -24,14 +24,12 @@
 #define STORED_SIZE (ORIGINS_MAX * CODE_SIZE + 512)
 #define RETRY_MAX_MS 3600000
 
+/* clang-format off */
 #define NUMBERS(X)                                                                             \
-    X(version.epoch)                                                                           \
-    X(version.serial)                                                                          \
-    X(version.resumed)                                                                         \
-    X(contents)                                                                                \
-    X(urgent)                                                                                  \
-    X(waiting_s) X(unheld_s) X(pace.differences.used) X(pace.differences.at_ms)                \
-        X(pace.bases.used) X(pace.bases.at_ms) X(pace.base_s) X(holding_s)
+    X(version.epoch) X(version.serial) X(version.resumed) X(contents) X(urgent) X(waiting_s)   \
+    X(unheld_s) X(pace.differences.used) X(pace.differences.at_ms) X(pace.bases.used)          \
+    X(pace.bases.at_ms) X(pace.base_s) X(holding_s)
+/* clang-format on */
 #define STORED_COUNT (13 + 4)
 
 /* --- the stored part ---------------------------------------------------------------------- */

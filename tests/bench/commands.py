@@ -161,6 +161,7 @@ hq: chapters dissolve fr
 """.strip().splitlines()
 NOT_TIMED = {
     "web": "runs until it is stopped; table.py, page.py and http_api.py measure its requests",
+    "chapters backup": "needs a held backup; held.py measures it",
     "days open": "needs a wrong clock, and only starts the count that this script measures",
     "invite approve": "needs a node that is joining, and changes one record",
     "surplus adopt": "needs a recovery with conflicting changes",

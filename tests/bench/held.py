@@ -68,15 +68,17 @@ def run(members):
             assert any(is_base for is_base, _ in written(node)[counts[i]:])
             plain = node.dir + ".backup"
             node.ctl("backup", plain, timeout=PATIENCE)
+            fetch = seconds(f.fetch, holder, node.code)
             restores = [seconds(f.daemon, "restore", path, "--dir", path + ".d")
                         for path in (f.fetch(holder, node.code), plain)]
-            print("%8d %4s %9.0f %8.2f %8.1f %9.1f %9.1f %9.0f %9.2f" % (
+            print("%8d %4s %9.0f %8.2f %8.1f %9.1f %9.1f %9.0f %8.2f %9.2f" % (
                 members, node.code, sizes[0][i] / 1000, sizes[0][i] / os.path.getsize(plain),
-                sizes[1][i] / 1000, sizes[2][i] / 1000, renewal, pauses[i],
+                sizes[1][i] / 1000, sizes[2][i] / 1000, renewal, pauses[i], fetch,
                 restores[0] / restores[1]), flush=True)
 
 
 if __name__ == "__main__":
-    print(" members node  base, kB  /backup   1 edit 300 edits erasure,s  pause,ms  restore/")
+    print(" members node  base, kB  /backup   1 edit 300 edits erasure,s  pause,ms  fetch,s"
+          "  restore/")
     for count in sys.argv[1:] or (330, 28000, 280000):
         run(int(count))

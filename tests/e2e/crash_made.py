@@ -13,6 +13,7 @@ from control import Refused, Silent
 from crash_course import FAILURES, MOMENTS, SETTLED, Struck, feeds_of, has_sanitizers_word
 from federation import BIN, MENDED, SLOW, Node, check, fit_marker, wait_until
 from strike import FAIL, Strike
+from support import write
 
 PEOPLE = 5000  # more than one chunk of a snapshot
 
@@ -121,9 +122,11 @@ class Made:
         path = os.path.join(self.f.dir, "fr.backup")
         fr.ctl("backup", path)
         fr.stop()  # of it, each restored one is a copy
+        paper = write(self.f, "paper", "\n".join(self.f.papers))
 
         def prepare(number):
-            return ["restore", path, "--dir", os.path.join(self.f.dir, "restored-%d" % number)]
+            return ["restore", path, "--dir", os.path.join(self.f.dir, "restored-%d" % number),
+                    "--identity", paper]
 
         self.command(wanted, prepare, lambda number: self.must_start(self.node(number, "restored")))
 

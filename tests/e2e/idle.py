@@ -9,7 +9,7 @@ import ctypes
 import glob
 import time
 
-from federation import check
+from federation import HEARD, check, wait_until
 
 SETTLE_S = 8  # the work of the day begins 5 s after a start
 MINUTE_S = 60  # all daemons beat together, every 30 s: a short look may miss that
@@ -49,7 +49,13 @@ def cost_so_far(node, with_asking):
 
 def idle_minute(nodes):
     """The cost of each."""
+    def is_held(node):
+        held = node.ask("status")["node"]["held"]
+        return held["current"] and len({holder["time"] for holder in held["holders"]}) == 1
+
     time.sleep(SETTLE_S)
+    for node in nodes:  # the last changes are sent 30 s later
+        wait_until(lambda: is_held(node), 2 * HEARD, "the backup of %s is held" % node.code, 1)
     before = [cost_so_far(node, True) for node in nodes]
     time.sleep(MINUTE_S)
     return [Cost(*(b - a for a, b in zip(first, cost_so_far(node, False))))

@@ -161,6 +161,7 @@ def test_a_silent_chapter():
     with Dated(begins="2031-12-20 12:00") as f:
         hq, fr, lu = f.hq, f.join("fr"), f.join("lu", listen=False)
         configure(hq, "backups_copied = yes\n")
+        hq.ctl("config", "reload")
         becomes_well(hq)
         f.pass_a_day()
         wait_until(lambda: "12-21" in feed(hq, "lu")["head_time"], HEARD, "a later contact")

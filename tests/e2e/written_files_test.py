@@ -12,7 +12,7 @@ from pathlib import Path
 
 from console import Console
 from dated import Dated
-from federation import BIN, Federation, check, main
+from federation import BIN, HEARD, Federation, check, main
 
 DUES, ELECTION = "2031-07-01", "2031-07-02"
 # A terminal would show these texts escaped or cut.
@@ -75,6 +75,7 @@ def writers(f):
         ("counts certificate", "counts certificate %s -o out" % DUES, "out", unchanged),
         ("import", "import list.csv --apply || [ $? = 4 ]", "list.rejects.csv", unchanged),
         ("backup", "backup out", "out", restored_members(f)),
+        ("chapters backup", "chapters backup fr out", "out", unchanged),
         ("feeds export", "feeds export out", "out", feeds_in(f)),
         ("report", "report out", "out", shape),
     ]
@@ -98,6 +99,9 @@ def test_a_terminal_changes_no_file():
             f.pass_to(date)
             f.signed(date)
             f.hq.ctl("days", "close", date)
+        fr = f.join("fr")
+        f.hurry_until(lambda: fr.status()["node"]["held"]["current"], HEARD, "HQ holds a backup")
+        f.hurry_to(f.now() + HEARD)  # a certificate needs the chapter's heartbeat
 
         cases = writers(f)
         untested = commands_with_files(f.hq) - READERS - {case[0] for case in cases}

@@ -506,6 +506,8 @@ static void test_a_backup_during_a_compaction(void **state)
     uint64_t request;
 
     begin_compaction(hq, ids);
+    /* The fixture has no recovery key to encrypt to. */
+    memcpy(hq->node->self->genesis.recovery_key, hq->node->self->genesis.sign_key, KEY_SIZE);
     (void)snprintf(path, sizeof path, "%s/backup", elsewhere->dir);
     request = ask(hq, "backup", "file", path, NULL, NULL);
     turns(hq, 2);

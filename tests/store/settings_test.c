@@ -189,6 +189,7 @@ static void test_load(void **state)
     settings_print(file, &settings);
     assert_int_equal(fclose(file), 0);
     assert_ok(config_read(path, &again, &wrong));
+    again.advertise_line = settings.advertise_line; /* no setting, but its place in the file */
     assert_memory_equal(&again, &settings, sizeof settings);
     assert_non_null(file = fopen(path, "w"));
     fputs("log_level = notice\n\nstore_size = big\n", file);
