@@ -25,7 +25,8 @@ def take_upgrade_steps(node_class, failed):
 
 
 def keep_papers(node_class, federation_class):
-    """Save each chapter's backup key, and give `chapterd restore` the keys."""
+    """Save each chapter's backup key, and give `chapterd restore` the keys.  All nodes share one
+    machine, so a restored one is told that its backups are copied away."""
     plain_start, plain_ctl, plain_daemon = node_class.start, node_class.ctl, federation_class.daemon
 
     def start(node, wait=True, *args, **options):
@@ -48,6 +49,9 @@ def keep_papers(node_class, federation_class):
             args += ("--identity", "-")
             options["stdin"] = "\n".join(vars(federation).get("papers", []))
         result = plain_daemon(federation, *args, **options)
+        if args[:1] == ("restore",) and "--dir" in args and result[0] == 0:
+            with open(args[args.index("--dir") + 1] + "/chapterd.conf", "a") as file:
+                file.write("backups_copied = yes\n")
         if args[:1] == ("init",):
             keep(federation, result[1])
         return result

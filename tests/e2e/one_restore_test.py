@@ -46,6 +46,8 @@ def test_settings_and_revocations():
         f.hq.stop()
         f.pass_to("2031-06-22 12:00")
         go_back(fr)
+        pathlib.Path(fr.dir, "chapterd.conf").write_text("backups_copied = yes\n")  # one machine
+        fr.ctl("config", "reload")
         revoked.expect(503, "GET", "/members")
         Api(revoked.page, new_token(fr, "meanwhile", "read")).expect(200, "GET", "/members")
         fr.ctl("web", "token", "revoke", "meanwhile")
