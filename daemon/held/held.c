@@ -51,13 +51,18 @@ void held_greet(struct node *node, const struct link *link)
     sending_ask_again(node, 0);
 }
 
-/* A guest learns from HQ's receipt that its file has reached another machine. */
+/* A guest learns from HQ's receipt that its file has reached another machine.  A chapter that
+ * reports a file which is not its to hold may have missed the list. */
 void held_on_receipt(struct node *node, struct link *link, struct slice message)
 {
     struct held_owner *owner = sending_take_receipt(node, link, message);
 
     if (owner != NULL && owner != held_own(node))
         holding_report(node, owner);
+    if (owner == NULL && node->held->peers[link->peer].is_known) {
+        node->held->peers[link->peer].awaits_list = true;
+        held_due_now(node);
+    }
 }
 
 void held_note_write(struct node *node)

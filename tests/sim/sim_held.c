@@ -301,9 +301,12 @@ static bool is_current(int owner)
     const struct held *held = world.nodes[owner].node->held;
     int holders = 0, chapters = 0;
 
+    for (int i = 0; i < HELD_HOLDERS_MAX; i++)
+        if (held->stored.holders[i].refusal != HELD_AT_REST)
+            return false;
     /* A node that has used up its credit may wait for an hour. */
     if (held->stored.waiting_s != 0)
-        return held->stored.pace.differences.used >= CREDIT_BYTES;
+        return held->stored.pace.differences.used / 1000 >= CREDIT_BYTES;
     for (int i = 0; i < HELD_HOLDERS_MAX; i++) {
         const struct held_holder *named = &held->stored.holders[i];
         const int holder = sim_node_of(named->code);
