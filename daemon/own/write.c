@@ -405,6 +405,10 @@ static enum status put_again(struct node *node, struct change change, uint64_t *
                                 value_is_removal(change.value[TIER_FEDERATION]) ? "remove again"
                                                                                 : "put again",
                                 HISTORY_BY_RECOVERY, node->batch->seq + 1);
+    /* Nothing would find the private fields once the tombstone is gone. */
+    if (status == OK && change.type == RECORD_MEMBER &&
+        value_is_removal(change.value[TIER_FEDERATION]))
+        status = store_delete_private(&node->turn->txn, change.id);
     if (status == OK && (status = put_row(node, &change)) == OK)
         *out_seq = change.seq;
     return status;
