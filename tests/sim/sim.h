@@ -168,9 +168,10 @@ struct sim_seen {
         int64_t at_ms;
         uint8_t held[HASH_SIZE]; /* the head at which the node held the feed */
         uint32_t handovers;
-        bool ended;         /* the roster had suspended or revoked the origin */
-    } want[TIERS_BOTH + 1]; /* the last, by its tiers */
-    uint32_t damaged;       /* number whose sum was damaged on purpose, 0: none */
+        uint64_t link_changes; /* a garbled hello ends a link, but not its connection */
+        bool ended;            /* the roster had suspended or revoked the origin */
+    } want[TIERS_BOTH + 1];    /* the last, by its tiers */
+    uint32_t damaged;          /* number whose sum was damaged on purpose, 0: none */
     struct sim_end { /* where HQ ended the feed, as the node knew it after its last turn */
         bool known;
         bool was_merging; /* its rows, then */

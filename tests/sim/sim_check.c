@@ -249,8 +249,10 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
         }
         seen->mark[tier] = *mark;
     }
+    /* HQ's change of keys can send a chapter back to a closed head, below its heartbeats. */
     if (world.losses == 0 && !world.tainted[origin] && !world.thief_signed &&
         !sim_lies(origin) &&
+        !(world.nodes[origin].node != NULL && world.nodes[origin].node->signing->recovering) &&
         held->replica.beat.seq > world.nodes[origin].seen[origin].mark[TIER_FEDERATION].seq)
         sim_fail("%s took a heartbeat of %s, who never signed it", sim->code, feed->origin);
     if (!held->building || seen->term.revoked)
@@ -619,6 +621,7 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
     /* A request that follows the news of the feed's end asks for another head.  A request did
      * not fail if it has advanced the feed, or if a faster peer has taken over one tier. */
     if (last->ended == term.ended && last->handovers == handovers &&
+        last->link_changes == sim->node->links->changes &&
         memcmp(last->held, held, HASH_SIZE) == 0 &&
         !(want.since == 0 && may_drop(sim, origin, &sim->seen[origin].mark[0])) &&
         !sim->node->feeds->list[feed]->replica.tier[0].damaged &&
@@ -635,6 +638,7 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
                                .since = want.since,
                                .at_ms = world.now_ms,
                                .handovers = handovers,
+                               .link_changes = sim->node->links->changes,
                                .ended = term.ended };
     memcpy(last->hash, want.hash, HASH_SIZE);
     memcpy(last->held, held, HASH_SIZE);

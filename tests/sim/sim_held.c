@@ -219,7 +219,7 @@ void sim_held_check(int index)
                               world.nodes[index].seen[0].mark[0].seq +
                               node->compaction->compactions + node->links->count;
 
-    if (activity != state.activity[index])
+    if (activity != state.activity[index] || purge_is_pending(node))
         state.active_ms = world.now_ms;
     state.activity[index] = activity;
     sim_held_note_state(index);
