@@ -42,7 +42,8 @@ void sim_held_forget(void)
 {
     free(state.kept);
     memset(&state, 0, sizeof state);
-    state.kept = calloc((size_t)(world.plan.nodes * world.plan.nodes), sizeof *state.kept);
+    state.kept =
+        calloc((size_t)world.plan.nodes * (size_t)world.plan.nodes, sizeof *state.kept);
     ASSERT(state.kept != NULL);
     sim_held_files_forget();
     sim_held_loss_forget();
