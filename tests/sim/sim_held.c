@@ -220,7 +220,10 @@ void sim_held_check(int index)
                               world.nodes[index].seen[0].mark[0].seq +
                               node->compaction->compactions + node->links->count;
 
-    if (activity != state.activity[index] || purge_is_pending(node))
+    /* A simulated node can notice a change late, because it sleeps until the timer that it had
+     * before its last turn. */
+    if (activity != state.activity[index] || purge_is_pending(node) ||
+        (node->held->stored.waiting_s != 0 && node->held->stored.holders[0].code[0] != '\0'))
         state.active_ms = world.now_ms;
     state.activity[index] = activity;
     sim_held_note_state(index);
@@ -302,6 +305,10 @@ static bool is_current(int owner)
     const struct held *held = world.nodes[owner].node->held;
     int holders = 0, chapters = 0;
 
+    for (int i = 1; i < world.plan.nodes; i++)
+        chapters += is_enrolled(i);
+    if (chapters == 0)
+        return true;
     for (int i = 0; i < HELD_HOLDERS_MAX; i++)
         if (held->stored.holders[i].refusal != HELD_AT_REST)
             return false;
@@ -318,8 +325,6 @@ static bool is_current(int owner)
             return false;
         holders++;
     }
-    for (int i = 1; i < world.plan.nodes; i++)
-        chapters += is_enrolled(i);
     return !held->has_written && holders >= (owner != 0                    ? 1
                                              : chapters < HELD_HOLDERS_MAX ? chapters
                                                                            : HELD_HOLDERS_MAX);
