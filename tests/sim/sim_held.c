@@ -124,10 +124,14 @@ static bool may_let_go(int holder, int owner)
            world.nodes[0].clock_moved;
 }
 
-/* A holder that HQ has replaced deletes a file if the owner still has all of it. */
+/* A holder that HQ has replaced deletes a file if the owner still has all of it, or HQ has the
+ * guest's file itself. */
 static bool owner_has(const struct sim_op *op, uint32_t note)
 {
-    return op->backup_note >= note || note > world.values_at_loss[op->origin];
+    const struct kept at_hq = op->origin != 0 ? kept_by(0, op->origin) : (struct kept){};
+
+    return op->backup_note >= note || note > world.values_at_loss[op->origin] ||
+           newest_note(&at_hq, op) >= note;
 }
 
 static void check_kept(int holder, int owner)
