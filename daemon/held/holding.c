@@ -178,7 +178,8 @@ static void give_up(struct node *node, const struct link *link, struct held_owne
     held_due_now(node);
 }
 
-/* On a slow line, the members' changes come first.  HQ shares a line only with the sender. */
+/* On a slow line, the members' changes come first.  HQ shares a line only with the sender.  A
+ * stream of short fetches is no sign of a slow line. */
 static bool must_pause(const struct node *node, const struct link *link,
                        const struct held_owner *owner)
 {
@@ -188,7 +189,8 @@ static bool must_pause(const struct node *node, const struct link *link,
         for (int i = 0; i < TIERS_PUBLISHED; i++) {
             const struct replica_pull *pull = &node->feeds->list[feed]->replica.pull[i];
 
-            if (pull->active && (!node->self->is_hq || pull->peer == link->peer))
+            if (pull->active && turn_now(node) >= pull->begun_ms + PAUSE_MS &&
+                (!node->self->is_hq || pull->peer == link->peer))
                 return true;
         }
     return false;
