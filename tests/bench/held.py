@@ -13,9 +13,11 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "e2e"))
-from erasure import BATCH, PATIENCE, measure, member_id  # noqa: E402
+from erasure import BATCH, PATIENCE, erase, measure, member_id  # noqa: E402
 from federation import wait_until  # noqa: E402
 from machines import Machines, written  # noqa: E402
+
+DAILY_WORK_S = 3
 
 
 def put(node, numbers, dice):
@@ -56,14 +58,9 @@ def run(members):
             hold(f, day)
             sizes.append([written(node)[-1][1] for node in nodes])
         counts = [len(written(node)) for node in nodes]
-
-        def renew():
-            fr.ask("members.erase", PATIENCE, id=member_id(0))
-            f.pass_to("2031-06-25 12:00")
-            wait_until(lambda: fr.ask("members.erase", PATIENCE, id=member_id(0))["done"],
-                       PATIENCE, "the erasure", 0.05)
-
-        renewal, *pauses = measure(edited, renew)
+        hold(f, 25)  # so that there is credit for a base
+        time.sleep(DAILY_WORK_S)
+        renewal, *pauses = measure(edited, erase, fr, 0)
         for i, (node, holder) in enumerate(zip(nodes, reversed(nodes))):
             assert any(is_base for is_base, _ in written(node)[counts[i]:])
             plain = node.dir + ".backup"
