@@ -186,20 +186,13 @@ static int minimise(const struct options *options)
 /* Where the mistakes show that few runs meet.  If the nodes have changed so that one does not
  * show there any more, it is searched for like all others. */
 static const uint64_t likely_seeds[BUG_COUNT] = {
-    [BUG_OFFERED_TWICE] = 162,
-    [BUG_OFFER_NOT_SEALED_AGAIN] = 79,
-    [BUG_REVOKED_RECEIVER_AWAITED] = 33,
-    [BUG_CENSUS_KEPT] = 199,
-    [BUG_FROZEN_SERVED] = 394,
-    [BUG_UNREAD_ROSTER_SIGNS] = 42,
-    [BUG_REFUSED_BATCH_OPEN] = 1119,
-    [BUG_TIERS_NOT_PUT_ANEW] = 152,
-    [BUG_FORMER_KEY_GOOD] = 140,
-    [BUG_VOID_HEAD_LEFT] = 1557,
-    [BUG_KEY_IN_FORCE_EARLY] = 266,
-    [BUG_MOVER_FORGOTTEN] = 198,
-    [BUG_EARLY_FIGURES_KEPT] = 128,
-    [BUG_LATER_TALLY_COUNTS] = 274,
+    [BUG_OFFERED_TWICE] = 162,           [BUG_OFFER_NOT_SEALED_AGAIN] = 79,
+    [BUG_REVOKED_RECEIVER_AWAITED] = 33, [BUG_CENSUS_KEPT] = 199,
+    [BUG_FROZEN_SERVED] = 394,           [BUG_UNREAD_ROSTER_SIGNS] = 42,
+    [BUG_REFUSED_BATCH_OPEN] = 1119,     [BUG_TIERS_NOT_PUT_ANEW] = 152,
+    [BUG_FORMER_KEY_GOOD] = 140,         [BUG_VOID_HEAD_LEFT] = 1557,
+    [BUG_KEY_IN_FORCE_EARLY] = 266,      [BUG_MOVER_FORGOTTEN] = 198,
+    [BUG_EARLY_FIGURES_KEPT] = 128,      [BUG_LATER_TALLY_COUNTS] = 274,
     [BUG_COMPARED_BEYOND_HORIZON] = 478,
 };
 
