@@ -10,6 +10,7 @@
 #include "proto/base/text_add.h"
 
 #define LINE_SIZE 1024
+#define FILE_TEXT_SIZE (SPAN_TEXT_SIZE + 32)
 
 static const char *reason_of(const char *refusal)
 {
@@ -31,18 +32,31 @@ static bool has_file(const json_t *holder)
     return json_text(holder, "time")[0] != '\0';
 }
 
-static void add_holder(char line[LINE_SIZE], const json_t *holder, bool marks_place)
+static void describe_file(const json_t *holder, bool marks_place, char text[FILE_TEXT_SIZE])
 {
+    bool has_age = json_is_integer(json_object_get(holder, "age_seconds"));
     char age[SPAN_TEXT_SIZE];
 
     time_format_span(json_count(holder, "age_seconds"), age);
-    text_add(line, LINE_SIZE, "%s%s (", line[0] == '\0' ? "held by " : ", ",
-             json_text(holder, "chapter"));
-    if (json_is_integer(json_object_get(holder, "age_seconds")))
-        text_add(line, LINE_SIZE, "%s old", age);
-    else
-        text_add(line, LINE_SIZE, "age unknown");
-    text_add(line, LINE_SIZE, marks_place ? ", on this machine)" : ")");
+    snprintf(text, FILE_TEXT_SIZE, " (%s %s%s)", has_age ? age : "age",
+             has_age ? "old" : "unknown", marks_place ? ", on this machine" : "");
+}
+
+/* Holders in a row share a description that is the same, so that three of them fit on a line. */
+static void add_holders(char line[LINE_SIZE], const json_t *holders, bool is_elsewhere)
+{
+    char last[FILE_TEXT_SIZE] = "";
+    char file[FILE_TEXT_SIZE];
+
+    JSON_FOR_EACH (holder, holders) {
+        if (!has_file(holder))
+            continue;
+        describe_file(holder, is_elsewhere && !json_flag(holder, "elsewhere"), file);
+        text_add(line, LINE_SIZE, "%s%s%s", strcmp(file, last) == 0 ? "" : last,
+                 line[0] == '\0' ? "held by " : ", ", json_text(holder, "chapter"));
+        memcpy(last, file, sizeof last);
+    }
+    text_add(line, LINE_SIZE, "%s", last);
 }
 
 void held_line_print(const json_t *held)
@@ -58,12 +72,10 @@ void held_line_print(const json_t *held)
         is_elsewhere |= has_file(holder) && json_flag(holder, "elsewhere");
         text_add_item(chosen, sizeof chosen, ", ", json_text(holder, "chapter"));
     }
-    JSON_FOR_EACH (holder, holders)
-        if (has_file(holder))
-            add_holder(line, holder, is_elsewhere && !json_flag(holder, "elsewhere"));
+    add_holders(line, holders, is_elsewhere);
     if (line[0] != '\0')
         text_add(line, sizeof line, "%s; %s", is_elsewhere ? "" : ", on this machine only",
-                 json_flag(held, "current") ? "up to date" : "changes are waiting");
+                 json_flag(held, "current") ? "up to date" : "changes waiting");
     else if (chosen[0] != '\0')
         text_add(line, sizeof line, "not held yet; waiting to be sent to %s", chosen);
     else
