@@ -42,7 +42,7 @@ static void describe_file(const json_t *holder, bool marks_place, char text[FILE
              has_age ? "old" : "unknown", marks_place ? ", on this machine" : "");
 }
 
-/* Holders in a row share a description that is the same, so that three of them fit on a line. */
+/* Holders in a row share an equal description, so that three of them fit on a line. */
 static void add_holders(char line[LINE_SIZE], const json_t *holders, bool is_elsewhere)
 {
     char last[FILE_TEXT_SIZE] = "";
