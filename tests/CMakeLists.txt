@@ -14,7 +14,7 @@ if(CMAKE_C_FLAGS MATCHES "sanitize|coverage")
     set(instrumented TRUE)
     set(slowness 4)
 endif()
-set(test_environment LC_ALL=C.UTF-8 PYTHONDONTWRITEBYTECODE=1
+set(test_environment LC_ALL=C.UTF-8 PYTHONPYCACHEPREFIX=${PROJECT_BINARY_DIR}/pycache
     CHAPTERD_BIN=${PROJECT_BINARY_DIR}/bin JOURNAL_STREAM= CHAPTERD_TEST_SLOWNESS=${slowness}
     http_proxy= https_proxy= HTTPS_PROXY= all_proxy= ALL_PROXY= no_proxy= NO_PROXY=)
 

@@ -6,11 +6,15 @@
 set(long_tests "e2e_.*bench" sim_large "sim_bugs.*" e2e_churn_test e2e_strangers_test_slow
     e2e_big_year_test_slow)
 
+# These slow tests take too much processor time for each change.  --full runs them with the others.
+set(costly_tests "e2e_(doubts_size|model|catch_up|pg_once)_test"
+    "e2e_(demo|import|outsider|applications_unmerge|applications_unmerge_restore)_test_slow")
+
 # These never run with sanitizers.  The first group checks scripts and documents.  The others mostly
 # wait, measure the use of resources or check what is displayed.
 set(unsanitized_tests style samples "unit_(checker|pages|reader)" ".*bench"
     "golden_(fields|languages|links|manpage|presets|service|version)_test"
-    "e2e_(claims|commands|demo|explain|group|guides|idle|keys|moves|operator)_test.*"
+    "e2e_(claims|commands|demo|doubts_size|explain|group|guides|idle|keys|moves|operator)_test.*"
     "e2e_(readme|terminal|tiers|trust|long_line|model|unreachable|upgrade|upgrade_older)_test.*"
     "e2e_(api_generated|api_recipes|big_year|building|container|newcomer)_test.*"
     "e2e_web_(actions|days|doubts|download|federation|frame|guides|held|import|member)_test"
@@ -30,13 +34,14 @@ set(sanitized_tests "fuzz_.*" released "released_(erasure|members)" golden_cli
 set(sanitized_only_tests "fuzz_(list|sheet)" store_transport_many
     "e2e_(hostile_peer|source_fetch|silence)_test" "e2e_(hostile|spreadsheet)_test_slow")
 
-# These tests in C take minutes with sanitizers, so only --full runs them that way.  Smaller tests
-# reach the same modules.
-set(heavy_tests "sim_(cases|transfer_grid)" "store_(erase|jobs|search_index)")
+# These tests in C take long with sanitizers, so only --full runs them that way.  Smaller tests reach
+# the same modules.
+set(heavy_tests "sim_(again|applications|cases|dissolutions|replacements|transfer_grid)"
+    "store_(erase|first_use|history_expiry|jobs|model|search_index|work)")
 
 # These measure speed or overload the machine, so they run alone.
-set(serial_tests "e2e_(churn|hostile_peer|parents|size)_test" e2e_strangers_test_slow e2e_bench
-    e2e_big_year_test_slow)
+set(serial_tests "e2e_(churn|doubts_size|hostile_peer|parents|size)_test" e2e_strangers_test_slow
+    e2e_bench e2e_big_year_test_slow)
 
 # The longest tests start first, so that none of them is left to run alone at the end.
 set(longest_tests store_power store_transport_line "e2e_(explain|epoch|import|operator)_test_slow"
@@ -56,12 +61,15 @@ endfunction()
 
 # schedule_test(name labels): give a test its labels and its place in a run.
 function(schedule_test name labels)
-    foreach(list long unsanitized sanitized sanitized_only heavy serial longest)
+    foreach(list long costly unsanitized sanitized sanitized_only heavy serial longest)
         is_listed(${name} ${list}_tests)
         set(${list} ${listed})
     endforeach()
     if(long)
         list(APPEND labels long)
+    endif()
+    if(costly)
+        list(APPEND labels costly)
     endif()
     if(unsanitized)
         list(APPEND labels unsanitized)

@@ -10,7 +10,7 @@ set(slow_files merger churn claims crash hostile_peer idle long_line outside par
     dissolve_aftermath pg_chapters pg_classes same_answer silence size trouble unreachable upgrade
     web_actions web_applications web_classes web_days web_doubts web_download web_federation web_frame
     web_import web_member web_merge web_new_year web_problems web_proxy web_settings web_signin
-    web_held web_review web_source web_table web_calm web_election one_restore)
+    web_held web_review web_source web_table web_calm web_election one_restore doubts_size)
 
 # Only the listed cases of these files run by default.  The others form e2e_NAME_test_slow.
 set(quick_api_changes test_a_copy_stays_equal test_long_polling)
@@ -107,7 +107,7 @@ function(e2e_set property value)
 endfunction()
 
 # These have 86 daemons, and their own timeouts add up to more than the usual limit.
-e2e_set(TIMEOUT 900 churn_test size_test)
+e2e_set(TIMEOUT 900 churn_test size_test doubts_size_test)
 e2e_set(TIMEOUT 1800 big_year_test_slow)
 if(CMAKE_C_FLAGS MATCHES "sanitize")
     # Importing long lists with sanitizers takes minutes on a busy machine.

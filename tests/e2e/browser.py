@@ -8,7 +8,7 @@ import os
 import shutil
 import tempfile
 
-from federation import check, main, wait_until
+from federation import SLOW, check, main, wait_until
 from page_server import page_of
 from skips import skip, skip_all
 from terminal_words import WATCH
@@ -217,6 +217,7 @@ def start_driver():
         driver = webdriver.Chrome(options=wishes, service=Service(
             DRIVER, env={**os.environ, "TMPDIR": home, "HOME": home}))
         try:
+            driver.set_script_timeout(60 * SLOW)  # as for the other waits
             driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": WATCH})
             yield driver
         finally:

@@ -13,7 +13,7 @@ from federation import MENDED, check, main, need_descriptors
 from homes_test import join
 from hq_restore_test import recover, restore
 from lapse_test import hold_lapses
-from size_test import REAL, chapter_codes
+from size_test import chapter_codes
 from voters_test import PAID, UNPAID, add, settle
 
 DUES, ELECTION = "2032-01-05", "2032-01-10"
@@ -108,10 +108,6 @@ def check_healthy(size):
 
 def test_a_healthy_federation_has_no_row():
     check_healthy(4)
-
-
-def test_a_healthy_federation_of_the_real_size():
-    check_healthy(REAL)
 
 
 def test_each_fault_gives_one_row():
@@ -337,7 +333,7 @@ def test_many_names():
 
 
 if __name__ == "__main__":
-    main(test_a_healthy_federation_has_no_row, test_a_healthy_federation_of_the_real_size,
+    main(test_a_healthy_federation_has_no_row,
          test_each_fault_gives_one_row, test_a_fault_at_hq_gives_one_row,
          test_only_the_same_name_in_that_chapter_is_like_a_member,
          test_a_link_that_has_ended, test_an_expired_member_is_no_doubt_among_the_paid_up,

@@ -9,7 +9,7 @@ import os
 import subprocess
 
 from federation import BIN, check
-from skips import EXIT_SKIPPED, skip
+from skips import EXIT_SKIPPED, not_applicable, skip
 
 BUILDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "former")
 RELEASES = ("1.9.0", "1.8.0", "1.0.0")
@@ -19,6 +19,9 @@ LAST, OLDEST = RELEASES[0], RELEASES[-1]
 def former_programs(version=LAST):
     """Return the directory that tests/former builds, or for the last release the one that
     CHAPTERD_FORMER names.  If this run cannot have the release, record why and return None."""
+    if version != LAST and os.environ.get("CHAPTERD_LAST_RELEASE_ONLY"):
+        not_applicable("this run does not build version " + version)
+        return None
     directory = version == LAST and os.environ.get("CHAPTERD_FORMER")
     if not directory:
         built = subprocess.run([BUILDER, version], stdout=subprocess.PIPE, text=True)
