@@ -4,14 +4,6 @@
 # cmocka 2 deprecates assert_in_range(), but cmocka 1 lacks its successors.
 add_compile_definitions(CMOCKA_DISABLE_DEPRECATION_WARNINGS)
 
-set(CHAPTERD_TEST_LINKER DEFAULT CACHE STRING "The CMAKE_LINKER_TYPE of the test programs")
-set(CMAKE_LINKER_TYPE ${CHAPTERD_TEST_LINKER})
-# If a program's code ends just before a page boundary, mold 1.10 starts the range that the loader
-# protects in an unmapped page.  The program then cannot start.
-if(CMAKE_LINKER_TYPE STREQUAL MOLD)
-    add_link_options(LINKER:-z,norelro)
-endif()
-
 # Instrumented programs are slower, so the Python tests multiply their timeouts by "slowness".
 set(instrumented FALSE)
 set(slowness 1)
