@@ -44,7 +44,7 @@ add_compile_options(
     -fno-semantic-interposition
     # __FILE__ in messages is relative to the sources
     -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
-# Otherwise chapterctl loads libzmq and a dozen of its libraries at each start, and calls none of them.
+# Link only the libraries that a program calls.  Loading libzmq would slow each start of chapterctl.
 add_link_options(LINKER:--as-needed)
 
 file(CONFIGURE OUTPUT generated/chapterd/version.h @ONLY CONTENT

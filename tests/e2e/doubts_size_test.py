@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""No chapter needs a look in a healthy federation of 85, which needs the whole machine."""
+"""No chapter needs a look in a healthy federation of 85.  This test must run alone."""
 
 from doubts_test import check_healthy
 from federation import main
