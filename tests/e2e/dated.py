@@ -3,6 +3,7 @@
 
 import datetime
 import glob
+import math
 import os
 import time
 from unittest import mock
@@ -17,6 +18,11 @@ DAY_S = 86400
 def seconds_of(moment):
     """Of "2031-07-01" or "2031-07-01 00:00:05", in UTC."""
     return datetime.datetime.fromisoformat(moment).replace(tzinfo=datetime.timezone.utc).timestamp()
+
+
+def seconds_until(moment):
+    """Round up, so that a clock never begins in the hour or the day before that moment."""
+    return math.ceil(seconds_of(moment) - time.time())
 
 
 def is_idle(pid):
@@ -38,7 +44,7 @@ class Dated(Federation):
 
     def __init__(self, name="Testing Society", begins="2031-06-20 12:00"):
         super().__init__(name)
-        self.ahead = int(seconds_of(begins) - time.time()) if begins else 0
+        self.ahead = seconds_until(begins) if begins else 0
         self.passed = 0
         self.skipped = 0  # the part of passed in which the machines were awake
         self.wrong = {}  # code -> seconds
@@ -61,7 +67,7 @@ class Dated(Federation):
 
     def pass_to(self, moment):
         """Time passes, as on machines that sleep."""
-        step = int(seconds_of(moment) - time.time()) + 1 - self.ahead
+        step = seconds_until(moment) - self.ahead
         self.ahead += step
         self.passed += step
         for code in reversed(self.nodes):  # HQ last: it opens the day
