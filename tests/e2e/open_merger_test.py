@@ -33,6 +33,13 @@ def offers(node, count):
     return wait_until(listed, CLEARED, "the offers arrive")
 
 
+def take_over(node, offered, name):
+    """The command returns before the member arrives, which may be in a later turn."""
+    node.ctl("members", "transfers", "accept", offered[name])
+    wait_until(lambda: node.json("members", "list", "--search", name, "--chapter", node.code),
+               CLEARED, name + " arrives")
+
+
 def owed(dues):
     return {row["chapter"]: row["amount"] for row in dues["rows"]}
 
@@ -70,7 +77,7 @@ def test_each_member_counts_once():
 
         # HQ hears of two acceptances only after it has opened the date.
         hq.stop()
-        fr.ctl("members", "transfers", "accept", offered["Offline"])
+        take_over(fr, offered, "Offline")
         f.pass_to(DAY + " 09:00")
         fr.ctl("clock", "confirm", DAY)
         fr.ctl("members", "transfers", "accept", offered["Late"])
@@ -167,7 +174,7 @@ def test_hq_is_restored_after_the_members_have_moved():
         f.nodes.pop("lu").stop()
         offered = offers(fr, 2)
         restores.save(hq)
-        fr.ctl("members", "transfers", "accept", offered["Early"])
+        take_over(fr, offered, "Early")
         f.pass_to(DAY)
         f.signed(DAY)
         fr.ctl("members", "transfers", "accept", offered["Late"])
