@@ -4,13 +4,14 @@
 import json
 import pathlib
 import re
+import time
 
 from api import Api, api_of
 from applying import approve, becomes, linked, members, record, sign_up
 from dated import Dated
 from days_test import equal, refused
 from dues_linked_test import by_chapter
-from federation import CLEARED, Federation, check, main
+from federation import CLEARED, MENDED, Federation, check, main, wait_until
 from held_rows_test import give, listed, stored
 from hq_restore_test import back_up, recover, restore
 from list_server import ListServer
@@ -19,6 +20,7 @@ from page_server import page_of
 
 DEAD = {"status": "left", "deceased": "yes"}
 ALIVE = {"status": "active", "deceased": None}
+PASS_SPACING_S = 1  # as in daemon/applications/endings.c
 
 
 def fact(node, member):
@@ -32,11 +34,13 @@ def edit(node, member, *fields):
 
 
 def stays_still(f):
-    """Check that the nodes have stopped correcting each other."""
-    f.agree()
-    before = f.hq.feeds()
-    f.agree()
-    equal(f.hq.feeds(), before)
+    """Check that the nodes stop correcting each other.  They may agree between two corrections."""
+    def is_still():
+        before = f.agree()
+        time.sleep(PASS_SPACING_S)
+        return f.agree() == before
+
+    wait_until(is_still, MENDED, "the corrections end")
 
 
 def test_a_death_reaches_every_record():
@@ -95,6 +99,7 @@ def test_a_death_reaches_every_record():
         hq.ctl("members", "merge", ida, omar, "--undo")
         becomes(hq, ida, **ALIVE)
         linked(fr, omar, **DEAD)
+        linked(de, omar, **DEAD)
         linked(fr, ida, id=ida_in_fr, **ALIVE)
         stays_still(f)
         equal([fact(hq, ida), fact(hq, omar)], [ALIVE, DEAD])

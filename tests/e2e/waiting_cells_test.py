@@ -260,7 +260,7 @@ def test_hq_sees_the_rows_that_could_change_a_count():
         shown = f.hq.ctl("days", "close", "2032-01-01", "--dry-run", check=False)[1]
         check("in review: 2" in " ".join(shown.split()), shown)
         f.pass_to("2034-01-01 12:00")
-        f.await_daily_work()
+        f.hurry_until(lambda: in_review(fr) < 3, MENDED, "the daily work drops the old question")
         equal((in_review(fr), len(waiting(fr))), (2, 2))
 
 
