@@ -20,7 +20,7 @@ from page_server import page_of
 
 DEAD = {"status": "left", "deceased": "yes"}
 ALIVE = {"status": "active", "deceased": None}
-PASS_SPACING_S = 1  # as in daemon/applications/endings.c
+STILL_S = 3  # longer than the pause between corrections (PASS_SPACING_MS in endings.c)
 
 
 def fact(node, member):
@@ -37,7 +37,7 @@ def stays_still(f):
     """Check that the nodes stop correcting each other.  They may agree between two corrections."""
     def is_still():
         before = f.agree()
-        time.sleep(PASS_SPACING_S)
+        time.sleep(STILL_S)
         return f.agree() == before
 
     wait_until(is_still, MENDED, "the corrections end")
@@ -82,10 +82,13 @@ def test_a_death_reaches_every_record():
         f.agree()
         restore(f, backup)
         recover(f)
+        wait_until(lambda: f.files_contain("hq", "event=surplus_seen"), MENDED,
+                   "HQ writes its lost changes again")
         everywhere(**DEAD)
         edit(fr, in_fr, "status=active")
         everywhere(**ALIVE)
         stays_still(f)
+        equal([fact(node, member) for node, member in records], [ALIVE] * len(records))
 
         # A mistaken merge at HQ leaves the death with the person who has died.
         ida = sign_up(hq, "Ida", "fr", expires="2099-12-31")
